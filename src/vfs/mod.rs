@@ -46,12 +46,12 @@ pub use file_names::{
     Child, FileFilter, FileTypes, LOCK_FILE, is_file_of_type, is_lock, is_macos_metadata,
 };
 pub use git::{
-    BranchTip, ChangedFile, ChangedPath, CheckedRevision, FetchDepth, LocatedPath, LoggedCommit,
-    OtherBranches, RemoteRefs, RenamedFile, Repository, Snapshot, fetch_branch_command,
-    is_commit_id, is_lfs_pointer, lfs_pointer_error, short_id,
+    BranchTip, ChangedFile, ChangedPath, CheckedRevision, CommitRange, FetchDepth, LocatedPath,
+    LoggedCommit, OtherBranches, RemoteRefs, RenamedFile, Repository, Snapshot,
+    fetch_branch_command, is_commit_id, is_lfs_pointer, lfs_pointer_error, short_id,
 };
 pub use history_search::{
-    Archive, ArchivedText, CommitRange, Followed, Originals, Presence, ReadPurpose, Trace,
+    Archive, ArchivedText, Followed, Originals, Presence, ReadPurpose, Trace,
 };
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;

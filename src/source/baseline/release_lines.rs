@@ -7,12 +7,10 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::release::Release;
-use super::tags::NAME_FORMAT;
 use crate::model::Result;
-use crate::vfs::{BranchTip, Repository};
+use crate::vfs::{BranchTip, CommitRange, Repository};
 
-/// The number of lines above which it is faster to ask git which tags are unmerged. That walks the whole history, and
-/// would double the time of an ordinary check.
+/// The number of lines above which those on the checked branch are left out, whose commits the search reads anyway.
 const MANY_LINES: usize = 200;
 
 /// Returns the last release of each line, highest first for each product.
@@ -31,9 +29,9 @@ pub(super) fn last_releases(repository: &Repository) -> Result<Vec<BranchTip>> {
         last.extend(last_hotfix(repository, line)?);
     }
     if last.len() > MANY_LINES {
-        let unmerged = repository.output(&["tag", NAME_FORMAT, "--no-merged", "HEAD"])?;
-        let unmerged: HashSet<_> = unmerged.lines().collect();
-        last.retain(|(release, _)| unmerged.contains(release.tag));
+        let own = repository.first_parent_ids(CommitRange::up_to("HEAD"))?;
+        let own: HashSet<_> = own.iter().map(String::as_str).collect();
+        last.retain(|(_, id)| !own.contains(id));
     }
 
     let tips = last.into_iter().map(|(release, id)| BranchTip {

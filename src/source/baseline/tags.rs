@@ -549,7 +549,7 @@ impl Repository {
             return Ok(Vec::new());
         }
 
-        let commits = self.output(&["rev-list", head, "--not", start, "--"])?;
+        let commits = self.commits_between(start, head)?;
         let commits: HashSet<&str> = commits.lines().collect();
         releases.retain(|(_, id)| commits.contains(id));
         releases.sort_by(|(one, _), (other, _)| other.version.cmp(&one.version));

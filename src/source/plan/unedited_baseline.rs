@@ -38,8 +38,12 @@ pub(super) fn plan(
     let Some(start) = first.branch_start_if_known()? else {
         return Ok(None);
     };
+    let diff = first.diff_since(&start)?;
+    if diff.files.all().next().is_none() {
+        return Ok(None);
+    }
     let branch = Branch {
-        diff: first.diff_since(&start)?,
+        diff,
         commit: start
             .repository
             .abbreviate(start.commit.as_deref().unwrap_or_default())?,

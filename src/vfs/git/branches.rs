@@ -7,6 +7,9 @@ use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{Incomplete, Result};
 
+/// How many seconds the clocks of two committers can differ: a day covers a wrong time zone.
+const MAX_CLOCK_ERROR: i64 = 24 * 60 * 60;
+
 /// The revision containing the proposed schemas.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum CheckedRevision<'a> {
@@ -102,9 +105,44 @@ impl Repository {
         if other == head {
             return Ok(Some(head.to_owned()));
         }
+        if merged.is_empty()
+            && let Some(older) = [[other, head], [head, other]]
+                .into_iter()
+                .find_map(|[older, newer]| self.is_shortly_before(older, newer).then_some(older))
+        {
+            return Ok(Some(older.to_owned()));
+        }
         let mut args = vec!["merge-base", "--end-of-options", other, head];
         args.extend(merged.iter().map(String::as_str));
         self.query(&args)
+    }
+
+    /// Whether `older` is one of the nearest first parents of `newer`. That is the usual case for a branch or a hotfix,
+    /// and needs no process.
+    fn is_shortly_before(&self, older: &str, newer: &str) -> bool {
+        let Some(older) = self.near_commits(older).next() else {
+            return false;
+        };
+        self.near_commits(newer)
+            .take_while(|commit| commit.time >= older.time)
+            .any(|commit| commit.id == older.id)
+    }
+
+    /// Returns the IDs of the commits that `head` contains and `start` does not, one per line.
+    pub fn commits_between(&self, start: &str, head: &str) -> Result<Arc<str>> {
+        self.output(&["rev-list", head, "--not", start, "--"])
+    }
+
+    /// Like [`Self::is_ancestor`], but trusts that no commit is much older than its ancestors. Otherwise, git walks back
+    /// to the fork, which can be years away.
+    pub fn is_dated_ancestor(&self, ancestor: &str, descendant: &str) -> Result<bool> {
+        if let (Some(start), Some(end)) =
+            (self.commit(ancestor)?.time, self.commit(descendant)?.time)
+            && start.saturating_sub(end) > MAX_CLOCK_ERROR
+        {
+            return Ok(false);
+        }
+        self.is_ancestor(ancestor, descendant)
     }
 
     /// Whether `descendant` is `ancestor` or contains it. Both are full IDs.

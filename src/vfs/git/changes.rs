@@ -98,15 +98,19 @@ pub struct RenamedFile {
 impl Snapshot {
     /// Lists the paths that differ between this snapshot and `new` (the working tree if `None`).
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
+        // An audit compares hundreds of commits, and starting git takes longer than this.
+        if let Some(new) = new
+            && !self.is_index()
+            && !new.is_index()
+        {
+            let listings = [&self.all_files()?, &new.all_files()?];
+            return Ok(changes_between(listings.into()));
+        }
+
         // A malicious tree can contain billions of files, and `git diff` prints nothing until it
-        // has compared them all. Listing the files first hits the output limit early.
-        let old_files = self.all_files()?;
-        if let Some(new) = new {
-            let new_files = new.all_files()?;
-            // An audit compares hundreds of commits, and starting git takes longer than this.
-            if !self.is_index() && !new.is_index() {
-                return Ok(changes_between([&old_files, &new_files].into()));
-            }
+        // has compared them all. Listing the files first hits the limit early.
+        for snapshot in [self].into_iter().chain(new) {
+            snapshot.schemas_and_links()?;
         }
 
         let mut args = Vec::from_iter(self.tree_id());

@@ -70,6 +70,8 @@ pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
         // every protocol.
         .env("GIT_ALLOW_PROTOCOL", ":")
         .env("GIT_TERMINAL_PROMPT", "0")
+        // Otherwise, a log makes a system call for each commit.
+        .env("GIT_FLUSH", "0")
         // We match on git's English messages.
         .env("LC_ALL", "C");
 

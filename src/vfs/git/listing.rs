@@ -11,10 +11,12 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use super::objects::EntryKind;
 use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::{Snapshot, SymlinkSource};
 use crate::model::{Result, with_slashes};
 use crate::parallel;
+use crate::vfs::cache::cached;
 use crate::vfs::file_index::{FileIndex, IndexedSymlink, directories};
 use crate::vfs::paths::is_in_git_directory;
 use crate::vfs::{disk, linked_files};
@@ -427,19 +429,28 @@ fn symlink_target(top: &Path, symlink: &str) -> Result<Option<String>> {
 
 impl Snapshot {
     pub fn all_files(&self) -> Result<Listing> {
-        Ok(Listing {
-            text: self.repository.output(&self.listing_args())?,
-        })
+        let repository = &self.repository;
+        let text = match self.root_tree() {
+            Some(tree) => cached(&repository.listings, tree, || {
+                repository.list_tree(tree, |_, _| true)
+            }),
+            None => repository.output(LIST_INDEX),
+        };
+        Ok(Listing { text: text? })
     }
 
-    /// Starts listing this snapshot and `new` (the working tree if `None`) in the background, since a
-    /// comparison needs both.
-    pub fn prefetch(&self, new: Option<&Self>) {
-        self.repository.start_in_background(&self.listing_args());
-        match new {
-            Some(new) => self.repository.start_in_background(&new.listing_args()),
-            None => self.repository.prefetch_work_tree_files(),
-        }
+    /// Lists at least the schemas, symlinks and submodules. For a commit, that takes much less time and memory than
+    /// [`Self::all_files`].
+    pub fn schemas_and_links(&self) -> Result<Listing> {
+        let Some(tree) = self.root_tree() else {
+            return self.all_files();
+        };
+        let types = self.repository.file_types;
+        let is_wanted =
+            |kind, path: &str| kind != EntryKind::File || types.is_schema(path.as_ref());
+        Ok(Listing {
+            text: self.repository.list_tree(tree, is_wanted)?,
+        })
     }
 
     /// Whether a partial clone is expected to lack the contents of a file: the file is missing from the
@@ -453,16 +464,9 @@ impl Snapshot {
         Ok(id(&Self::of_index(repository)?)? == id(self)?)
     }
 
-    fn listing_args(&self) -> Vec<&str> {
-        match self.tree_id() {
-            Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
-            None => LIST_INDEX.to_vec(),
-        }
-    }
-
     /// Indexes the schema files and symlinks in this snapshot.
     pub fn index_files(&self) -> Result<FileIndex> {
-        let listing = self.all_files()?;
+        let listing = self.schemas_and_links()?;
 
         let mut files = Vec::new();
         let mut symlinks = Vec::new();

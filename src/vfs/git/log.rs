@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use chrono::DateTime;
 use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::changes::ChangedPath;
-use super::logged::{ChangedFile, LoggedCommit, SharedLog};
+use super::first_parents::{CommitRange, Name, Wanted};
+use super::logged::{ChangedFile, LOG, LoggedCommit};
 use super::objects::{Directory, EntryKind, TreeEntry, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
@@ -44,27 +44,6 @@ impl From<ChangedPath> for ChangedFile {
 }
 
 impl Repository {
-    /// Like [`Self::log_of_files`], but filters a shared log once a `range` is asked for often. None of the `files` may
-    /// be a directory.
-    pub fn shared_log_of_files(&self, range: &str, files: &[&str]) -> Result<Vec<LoggedCommit>> {
-        let is_schema = |file: &&str| self.file_types.is_schema(file.as_ref());
-        if !files.is_empty()
-            && files.iter().all(is_schema)
-            && let Some(log) = self.shared_log_of_schemas(range)
-        {
-            return Ok(log.select(files, |file, wanted| file == wanted));
-        }
-        self.log_of_files(range, files)
-    }
-
-    fn shared_log_of_schemas(&self, range: &str) -> Option<Arc<SharedLog>> {
-        let log_all = || {
-            self.log_of_suffixes(range, self.file_types.schema_suffixes)
-                .ok()
-        };
-        self.shared_logs.get(range, log_all)
-    }
-
     /// Like [`Self::log`] for the range between two commit IDs, but filters a shared log once that range is asked for
     /// often. `options` must turn off git's simplification of the history, which depends on the paths.
     pub fn shared_log_between(
@@ -80,7 +59,7 @@ impl Repository {
         };
         let key = format!("{} {range}", options.join(" "));
         match self.shared_logs.get(&key, log_all) {
-            Some(log) => Ok(log.select(paths, |file, path| file.starts_with(path))),
+            Some(log) => Ok(log.select(paths)),
             None => self.log(options, &range, paths),
         }
     }
@@ -98,8 +77,30 @@ impl Repository {
 
     /// Lists the first-parent commits that changed `paths`, from `start` backwards.
     pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
-        // Treat a merge as a single change to its first parent.
-        self.log(&["--first-parent"], start, paths)
+        self.log_in_range(CommitRange::up_to(start), paths)
+    }
+
+    /// Lists the first-parent commits that changed `paths`, newest first. A merge is a single change to its first parent.
+    pub fn log_in_range(
+        &self,
+        range: CommitRange<'_>,
+        paths: &[&str],
+    ) -> Result<Vec<LoggedCommit>> {
+        // Other paths can be directories, and the shared history does not keep other files.
+        let is_schema = |path: &&str| {
+            let is_normal = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
+            is_normal && self.file_types.is_schema(path.as_ref())
+        };
+        if paths.is_empty() || !paths.iter().all(is_schema) {
+            return self.log(&["--first-parent"], &range.argument(), paths);
+        }
+
+        let wanted = paths.iter().map(|path| {
+            let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
+            let name = Name::Exactly(name);
+            Wanted { directory, name }
+        });
+        self.log_of_schemas(range, &wanted.collect_vec())
     }
 
     /// Whether a tag has the commit that added `path`, or a remote branch that is not named like the current one.
@@ -136,37 +137,25 @@ impl Repository {
         let patterns = suffixes
             .iter()
             .map(|suffix| format!(":(icase)*{}", globset::escape(suffix)));
-        self.log_of_patterns(start, &patterns.collect_vec())
-    }
-
-    /// Like [`Self::shared_log_of_files`], for the files with a `suffix` that are directly in one of `directories`.
-    pub fn log_of_directories(
-        &self,
-        start: &str,
-        directories: &[String],
-        suffix: &str,
-    ) -> Result<Vec<LoggedCommit>> {
-        if !directories.is_empty()
-            && self.file_types.schema_suffixes.contains(&suffix)
-            && let Some(log) = self.shared_log_of_schemas(start)
-        {
-            return Ok(log.select(directories, |file, directory| {
-                file.parent() == Some(directory) && file.to_string_lossy().ends_with(suffix)
-            }));
-        }
-
-        let patterns = directories.iter().map(|directory| {
-            let files = Path::new(&globset::escape(directory)).join(format!("*{suffix}"));
-            format!(":(glob){}", with_slashes(&files))
-        });
-        self.log_of_patterns(start, &patterns.collect_vec())
-    }
-
-    fn log_of_patterns(&self, start: &str, patterns: &[String]) -> Result<Vec<LoggedCommit>> {
+        let patterns = patterns.collect_vec();
         let patterns = patterns.iter().map(String::as_str).collect_vec();
         let mut args = vec!["--no-literal-pathspecs"];
         args.extend(log_args(&["--first-parent"], start, &patterns));
         Ok(parse_log(&self.output(&args)?))
+    }
+
+    /// Like [`Self::log_in_range`], for the schemas with a `suffix` that are directly in one of `directories`.
+    pub fn log_of_directories(
+        &self,
+        range: CommitRange<'_>,
+        directories: &[String],
+        suffix: &str,
+    ) -> Result<Vec<LoggedCommit>> {
+        let wanted = directories.iter().map(|directory| Wanted {
+            directory,
+            name: Name::EndingWith(suffix),
+        });
+        self.log_of_schemas(range, &wanted.collect_vec())
     }
 
     /// Lists each distinct content that a file has had, from `start` backwards. An entry has the newest
@@ -269,56 +258,6 @@ impl Repository {
         self.read_object(id, || self.origin(), max_size)
     }
 
-    /// Whether `commit` is a true root commit, as opposed to the boundary of a shallow clone.
-    pub fn is_root_commit(&self, commit: &str) -> Result<bool> {
-        Ok(self.first_parent(commit)?.is_none())
-    }
-
-    /// Returns the ID of the first parent, even if a shallow clone lacks that commit.
-    pub fn first_parent(&self, commit: &str) -> Result<Option<String>> {
-        self.commit_header(commit, "parent ")
-    }
-
-    /// Describes the time before `commit`: `until commit 71aa48a (March 2024)`. The month tells a team whether data from then
-    /// can still be around. It is that of the committer, in UTC, and is left out if the commit has none.
-    pub fn until(&self, commit: &str) -> String {
-        // The header ends with the time: `committer NAME <EMAIL> 1709251200 +0100`.
-        let header = self.commit_header(commit, "committer ").ok().flatten();
-        let seconds = header.and_then(|header| header.rsplit(' ').nth(1)?.parse().ok());
-        match seconds.and_then(|seconds| DateTime::from_timestamp(seconds, 0)) {
-            Some(time) => format!("until commit {commit:.7} ({})", time.format("%B %Y")),
-            None => format!("until commit {commit:.7}"),
-        }
-    }
-
-    /// Whether the object with this ID is a commit. A tag can also point to a tree or a blob.
-    pub fn is_commit(&self, id: &str) -> Result<bool> {
-        Ok(self.commit_header(id, "tree ")?.is_some())
-    }
-
-    /// Returns the root tree ID of `commit`.
-    pub(super) fn tree_of(&self, commit: &str) -> Result<Arc<str>> {
-        match self.commit_header(commit, "tree ")? {
-            Some(tree) => Ok(tree.into()),
-            None => Err(self.revision_error(format!("the commit {commit} is corrupt"))),
-        }
-    }
-
-    /// Returns the value of the first commit header starting with `prefix`.
-    fn commit_header(&self, commit: &str, prefix: &str) -> Result<Option<String>> {
-        // The object itself names its parents even in a shallow clone. Its headers end at the first
-        // empty line:
-        //
-        //     tree 4b825dc…
-        //     parent 3c1f9d2…
-        //     author …
-        let object = self.content(commit)?;
-        let object = String::from_utf8_lossy(&object);
-        let mut headers = object.lines().take_while(|line| !line.is_empty());
-        let value = headers.find_map(|header| header.strip_prefix(prefix));
-        Ok(value.map(str::to_owned))
-    }
-
     fn directory_or_empty(&self, tree: Option<&Arc<str>>) -> Result<Arc<Directory>> {
         match tree {
             Some(id) => self.read_tree(id, || self.origin()),
@@ -333,10 +272,7 @@ fn differing_ids(
     entries: OldNew<Option<&TreeEntry>>,
     kind: EntryKind,
 ) -> Option<OldNew<Option<Arc<str>>>> {
-    let ids = entries.map(|entry| match entry {
-        Some(entry) if entry.kind == kind => Some(Arc::clone(&entry.id)),
-        _ => None,
-    });
+    let ids = entries.map(|entry| entry?.id_if(kind));
     if ids.old == ids.new {
         return None;
     }
@@ -345,8 +281,8 @@ fn differing_ids(
 
 /// Returns the arguments for a log that [`parse_log`] understands.
 fn log_args<'a>(options: &[&'a str], range: &'a str, paths: &[&'a str]) -> Vec<&'a str> {
-    let mut args = vec![
-        "log",
+    let mut args = LOG.to_vec();
+    args.extend([
         // Print the changes of merges.
         "-m",
         // Print the modes and full IDs of the changed files.
@@ -356,11 +292,7 @@ fn log_args<'a>(options: &[&'a str], range: &'a str, paths: &[&'a str]) -> Vec<&
         "--root",
         "--no-renames",
         "--no-follow",
-        "--no-show-signature",
-        "-z",
-        // Print the commit, tree and parent IDs.
-        "--format=%H %T %P",
-    ];
+    ]);
     args.extend(options);
     args.extend(["--end-of-options", range, "--"]);
     // Git rejects an empty path.
@@ -393,16 +325,7 @@ fn parse_log(output: &str) -> Vec<LoggedCommit> {
             continue;
         }
 
-        let mut ids = field.split_whitespace().map(str::to_owned);
-        if let (Some(id), Some(tree)) = (ids.next(), ids.next()) {
-            commits.push(LoggedCommit {
-                id,
-                tree,
-                parent: ids.next(),
-                is_merge: ids.next().is_some(),
-                files: Vec::new(),
-            });
-        }
+        commits.extend(LoggedCommit::parse_header(field));
     }
     commits
 }

@@ -1,31 +1,61 @@
 //! The results of `git log`, as plain data.
 //!
-//! Each log visits every commit, however few paths it has. A check of 200 subjects searches the past of each, and
+//! Each log visits every commit, however few paths it has. An audit of 200 subjects lists the commits of each, and
 //! both the subjects and the commits grow with the repository. So they share one log, and filter it.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use super::objects::Commit;
 use crate::model::{OldNew, file_name};
 use crate::parallel::lock;
 use crate::vfs::cache::{Cache, memoized};
 
-/// How often a range of commits is logged for a few paths. A log of all schemas must also compare every directory
+/// How often a range of commits is logged for a few paths. A log of all files must also compare every directory
 /// that each commit changes, which a check of one or two subjects should not pay for.
 const MAX_SEPARATE_LOGS: usize = 8;
 
+/// Prints the IDs of each commit, its tree and its parents, and no signature, whatever the user has configured.
+pub(super) const LOG: &[&str] = &["log", "--no-show-signature", "-z", "--format=%H %T %P"];
+
 /// A commit that changed at least one of the requested files.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct LoggedCommit {
     pub id: String,
     /// The ID of its root tree.
-    pub tree: String,
+    pub tree: Arc<str>,
     /// The first parent's ID. Also `None` at the boundary of a shallow clone.
     pub parent: Option<String>,
     pub is_merge: bool,
     /// Changes to the requested files, relative to the first parent.
     pub files: Vec<ChangedFile>,
+}
+
+impl LoggedCommit {
+    /// Parses what [`LOG`] prints for a commit: `71aa48a… 4b825dc… 3c1f9d2…`.
+    pub(super) fn parse_header(header: &str) -> Option<Self> {
+        let mut ids = header.split_ascii_whitespace();
+        Some(Self {
+            id: ids.next()?.to_owned(),
+            tree: ids.next()?.into(),
+            parent: ids.next().map(str::to_owned),
+            is_merge: ids.next().is_some(),
+            files: Vec::new(),
+        })
+    }
+}
+
+impl From<&Commit> for LoggedCommit {
+    fn from(commit: &Commit) -> Self {
+        Self {
+            id: commit.id.to_string(),
+            tree: Arc::clone(&commit.tree),
+            parent: commit.parents.first().map(ToString::to_string),
+            is_merge: commit.parents.len() > 1,
+            files: Vec::new(),
+        }
+    }
 }
 
 /// A path that differs between two commits.
@@ -112,18 +142,13 @@ impl SharedLog {
         }
     }
 
-    /// Returns the commits that changed a wanted file. `is_wanted` gets each file whose path starts with one of
-    /// `prefixes`, and that prefix.
-    pub(super) fn select(
-        &self,
-        prefixes: &[impl AsRef<str>],
-        is_wanted: impl Fn(&Path, &Path) -> bool,
-    ) -> Vec<LoggedCommit> {
+    /// Returns the commits that changed a file at or below one of the `paths`.
+    pub(super) fn select(&self, paths: &[&str]) -> Vec<LoggedCommit> {
         let mut changes: Vec<&ChangeIndex> = Vec::new();
-        for prefix in prefixes.iter().map(AsRef::as_ref) {
-            let following = self.changes_by_path.range(prefix.to_owned()..);
-            for (file, indices) in following.take_while(|(file, _)| file.starts_with(prefix)) {
-                if is_wanted(file.as_ref(), prefix.as_ref()) {
+        for &path in paths {
+            let following = self.changes_by_path.range(path.to_owned()..);
+            for (file, indices) in following.take_while(|(file, _)| file.starts_with(path)) {
+                if Path::new(file).starts_with(path) {
                     changes.extend(indices);
                 }
             }

@@ -11,35 +11,42 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `processes`, `command`, `repository`, `objects` | run git and read objects |
+//! | `processes`, `command`, `reader`, `repository` | run git and read objects |
+//! | `objects`, `commits`, `trees` | parse objects, and list the files of a commit |
 //! | `refs` | resolves names to full commit IDs |
 //! | `discovery` | finds the repository containing a path |
 //! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
 //! | `changes` | computes diffs |
 //! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `branches` | finds merge bases and fork points |
-//! | `logged`, `log` | read file history and per-commit changes |
+//! | `logged`, `segments`, `first_parents`, `log` | read file history and per-commit changes |
 //! | `reflog` | tells which refs were fetched together with a commit |
 
 mod processes;
 mod command;
+mod reader;
 mod objects;
 mod logged;
+mod segments;
 mod repository;
 mod lfs;
 mod refs;
+mod commits;
+mod trees;
 mod discovery;
 mod snapshot;
 mod listing;
 mod changes;
 mod missing_revisions;
 mod branches;
+mod first_parents;
 mod log;
 mod reflog;
 
 pub use branches::{BranchTip, CheckedRevision, OtherBranches};
 pub use changes::{ChangedPath, RenamedFile};
 pub use discovery::{LocatedPath, Repositories};
+pub use first_parents::CommitRange;
 pub use lfs::{is_lfs_pointer, lfs_pointer_error};
 pub use listing::Listing;
 pub use logged::{ChangedFile, LoggedCommit};

@@ -1,83 +1,17 @@
-//! Reads git objects and parses trees and the index into directories.
+//! Parses commits, trees and the index.
 //!
-//! A check can need thousands of objects, so a single process serves them all. Trees and the index
-//! share the [`Directory`] type, which lets other code treat the index like a commit.
+//! Trees and the index share the [`Directory`] type, which lets other code treat the index like a commit. Code that
+//! passes over thousands of trees uses their [`RawEntry`]s instead, which need no memory.
 
+use std::borrow::Cow;
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashMap};
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::Arc;
 
 use itertools::Itertools;
+use memchr::memchr;
 
-use super::processes::spawn;
-
-/// A long-running `git cat-file --batch` process.
-#[derive(Debug)]
-pub(super) struct ObjectReader {
-    child: Child,
-    output: BufReader<ChildStdout>,
-}
-
-impl ObjectReader {
-    /// Starts `command`, which must be `git cat-file --batch`.
-    pub(super) fn start(mut command: Command) -> io::Result<Self> {
-        let mut child = spawn(command.stdin(Stdio::piped()).stderr(Stdio::null()))?;
-        let stdout = child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?;
-        Ok(Self {
-            child,
-            output: BufReader::new(stdout),
-        })
-    }
-
-    /// Reads an object. Returns `None` if it exceeds `max_bytes`.
-    pub(super) fn read(&mut self, id: &str, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
-        let stdin = self.child.stdin.as_mut().ok_or(io::ErrorKind::BrokenPipe)?;
-        writeln!(stdin, "{id}")?;
-
-        // Git prints a header, the contents and a trailing newline.
-        let size = self.read_size_from_header()?;
-        let mut content_and_newline = (&mut self.output).take(size.saturating_add(1));
-
-        if size > max_bytes {
-            // Discard the contents to stay in sync for the next response.
-            io::copy(&mut content_and_newline, &mut io::sink())?;
-            return Ok(None);
-        }
-
-        let mut content = Vec::new();
-        content_and_newline.read_to_end(&mut content)?;
-        let last_byte = content.pop();
-        if last_byte != Some(b'\n') || content.len() as u64 != size {
-            return Err(io::ErrorKind::UnexpectedEof.into());
-        }
-        Ok(Some(content))
-    }
-
-    /// Reads an object header and returns the object's size in bytes.
-    fn read_size_from_header(&mut self) -> io::Result<u64> {
-        // `8ab686e… blob 1234`, or `8ab686e… missing`
-        let mut header = String::new();
-        self.output.read_line(&mut header)?;
-
-        if header.ends_with(" missing\n") {
-            return Err(io::Error::new(
-                io::ErrorKind::NotFound,
-                "it is missing or corrupt",
-            ));
-        }
-        let size = header.split_whitespace().nth(2);
-        size.and_then(|size| size.parse().ok())
-            .ok_or_else(|| io::Error::other("it is missing or corrupt, or git exited"))
-    }
-}
-
-impl Drop for ObjectReader {
-    fn drop(&mut self) {
-        // `wait` closes the child's stdin, which makes it exit.
-        let _ = self.child.wait();
-    }
-}
+use crate::model::OldNew;
 
 /// Shortens a commit ID for display. Unlike `Repository::abbreviate`, this doesn't run git, so it
 /// also works for commits missing from the clone.
@@ -85,9 +19,46 @@ pub fn short_id(id: &str) -> String {
     format!("{id:.12}")
 }
 
+/// The headers of a commit object.
+#[derive(Debug)]
+pub(super) struct Commit {
+    pub(super) id: Arc<str>,
+    pub(super) tree: Arc<str>,
+    /// The object names its parents even if a shallow clone lacks them.
+    pub(super) parents: Vec<Arc<str>>,
+    /// The committer's time in seconds, if it is valid.
+    pub(super) time: Option<i64>,
+}
+
+impl Commit {
+    /// Returns `None` if the object is no commit. Its headers end at the first empty line:
+    ///
+    /// ```text
+    /// tree 4b825dc…
+    /// parent 3c1f9d2…
+    /// committer NAME <EMAIL> 1709251200 +0100
+    /// ```
+    pub(super) fn parse(id: &str, object: &str) -> Option<Self> {
+        let values = |name| {
+            let headers = object.lines().take_while(|line| !line.is_empty());
+            headers.filter_map(move |header| header.strip_prefix(name))
+        };
+        let committer = values("committer ").next();
+        Some(Self {
+            id: id.into(),
+            tree: values("tree ").next()?.into(),
+            parents: values("parent ").map(Arc::from).collect(),
+            time: committer.and_then(|header| header.rsplit(' ').nth(1)?.parse().ok()),
+        })
+    }
+}
+
 /// The ID of the index's root directory. The index has no tree objects, so its directories get
 /// synthetic IDs of the form `:PATH`.
 pub(super) const INDEX_ID: &str = ":";
+
+/// Tree objects by their IDs.
+pub(super) type Trees = foldhash::HashMap<Arc<str>, Vec<u8>>;
 
 /// Directory entries, keyed by name.
 pub(super) type Directory = BTreeMap<String, TreeEntry>;
@@ -98,6 +69,12 @@ pub(super) struct TreeEntry {
     pub(super) kind: EntryKind,
     /// The object ID. For index directories, see [`INDEX_ID`].
     pub(super) id: Arc<str>,
+}
+
+impl TreeEntry {
+    pub(super) fn id_if(&self, kind: EntryKind) -> Option<Arc<str>> {
+        (self.kind == kind).then(|| Arc::clone(&self.id))
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,37 +101,109 @@ impl EntryKind {
     }
 }
 
-/// Parses a tree object with `id_length`-byte IDs. Returns `None` if it is truncated.
-pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Directory> {
-    let mut entries = Vec::new();
-    while !bytes.is_empty() {
-        // `100644 order.proto\0`, followed by the binary ID.
-        let mode = take_until(&mut bytes, b' ')?;
-        let name = take_until(&mut bytes, b'\0')?;
-        let id = bytes.split_off(..id_length)?;
+/// An entry as a tree object has it: `100644 order.proto\0`, followed by the binary ID.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct RawEntry<'t> {
+    pub(super) mode: &'t [u8],
+    name: &'t [u8],
+    id: &'t [u8],
+}
 
-        let entry = TreeEntry {
-            kind: EntryKind::from_mode(mode),
-            id: to_hex(id).into(),
-        };
-        entries.push((String::from_utf8_lossy(name).into_owned(), entry));
+impl<'t> RawEntry<'t> {
+    pub(super) fn kind(self) -> EntryKind {
+        EntryKind::from_mode(self.mode)
     }
-    Some(Directory::from_iter(entries))
+
+    pub(super) fn name(self) -> Cow<'t, str> {
+        String::from_utf8_lossy(self.name)
+    }
+
+    pub(super) fn id(self) -> Arc<str> {
+        const DIGITS: &[u8; 16] = b"0123456789abcdef";
+        let halves = self.id.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
+        let mut hex = String::with_capacity(2 * self.id.len());
+        hex.extend(halves.map(|half| char::from(DIGITS[usize::from(half)])));
+        hex.into()
+    }
+
+    /// The order of a tree, in which the name of a directory ends with a slash.
+    fn order(self, other: Self) -> Ordering {
+        let key = |entry: Self| {
+            let slash = (entry.kind() == EntryKind::Directory).then_some(&b'/');
+            entry.name.iter().chain(slash)
+        };
+        key(self).cmp(key(other))
+    }
 }
 
-/// Returns the bytes before the first `separator` and advances past it. Returns `None` if there is
-/// no separator.
-fn take_until<'b>(bytes: &mut &'b [u8], separator: u8) -> Option<&'b [u8]> {
-    let [before, after] = bytes.splitn(2, |byte| *byte == separator).next_array()?;
-    *bytes = after;
-    Some(before)
+impl From<RawEntry<'_>> for TreeEntry {
+    fn from(entry: RawEntry<'_>) -> Self {
+        Self {
+            kind: entry.kind(),
+            id: entry.id(),
+        }
+    }
 }
 
-fn to_hex(bytes: &[u8]) -> String {
-    let mut hex = String::with_capacity(2 * bytes.len());
-    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
-    hex.extend(digits.filter_map(|digit| char::from_digit(digit.into(), 16)));
-    hex
+/// The entries of a tree object. They end early if it is truncated, which [`is_whole_tree`] rules out.
+pub(super) struct RawEntries<'t> {
+    rest: &'t [u8],
+    id_bytes: usize,
+}
+
+/// Iterates over a `tree`. The length of IDs depends on the repository's hash function, so it takes the tree's own `id`.
+pub(super) fn raw_entries<'t>(tree: &'t [u8], id: &str) -> RawEntries<'t> {
+    RawEntries {
+        rest: tree,
+        id_bytes: id.len() / 2,
+    }
+}
+
+impl<'t> Iterator for RawEntries<'t> {
+    type Item = RawEntry<'t>;
+
+    fn next(&mut self) -> Option<RawEntry<'t>> {
+        let (text, after) = self.rest.split_at(memchr(0, self.rest)?);
+        let space = text.iter().position(|&byte| byte == b' ')?;
+        let (id, rest) = after[1..].split_at_checked(self.id_bytes)?;
+        self.rest = rest;
+        Some(RawEntry {
+            mode: &text[..space],
+            name: &text[space + 1..],
+            id,
+        })
+    }
+}
+
+pub(super) fn is_whole_tree(tree: &[u8], id: &str) -> bool {
+    let mut entries = raw_entries(tree, id);
+    entries.by_ref().for_each(drop);
+    entries.rest.is_empty()
+}
+
+pub(super) fn parse_tree(tree: &[u8], id: &str) -> Directory {
+    let entries = raw_entries(tree, id);
+    entries
+        .map(|entry| (entry.name().into_owned(), entry.into()))
+        .collect()
+}
+
+/// Pairs the entries of two `trees` by name, and returns those that differ. `id` is that of either tree.
+pub(super) fn differing_entries<'t>(
+    trees: OldNew<&'t [u8]>,
+    id: &str,
+) -> impl Iterator<Item = OldNew<Option<RawEntry<'t>>>> + use<'t> {
+    let OldNew { old, new } = trees.map(|tree| raw_entries(tree, id));
+    // Nearly all entries are equal, which is much faster to see than their order.
+    let pairs = old.merge_join_by(new, |old: &RawEntry<'t>, new: &RawEntry<'t>| {
+        if old == new {
+            Ordering::Equal
+        } else {
+            old.order(*new)
+        }
+    });
+    let pairs = pairs.map(|pair| pair.left_and_right());
+    pairs.filter_map(|(old, new)| (old != new).then_some(OldNew { old, new }))
 }
 
 /// Parses `git ls-files --stage -z` output into directories keyed by ID.
@@ -225,11 +274,32 @@ fn index_directory_id(path: &str) -> Arc<str> {
 mod tests {
     use super::*;
 
+    /// An ID of four bytes.
+    const ID: &str = "00000000";
+
+    #[test]
+    fn a_directory_that_replaces_a_file_is_another_entry() {
+        // `a.b` comes between the file `a` and the directory `a/`.
+        let old = b"100644 a\0AAAA100644 a.b\0BBBB100644 z\0CCCC";
+        let new = b"100644 a.b\0BBBB40000 a\0DDDD100755 z\0CCCC";
+
+        let modes = differing_entries([&old[..], &new[..]].into(), ID)
+            .map(|entries| entries.map(|entry| entry.map_or(&b"none"[..], |entry| entry.mode)))
+            .map(|modes| (modes.old, modes.new))
+            .collect_vec();
+        let expected: [(&[u8], &[u8]); 3] = [
+            (b"100644", b"none"),
+            (b"none", b"40000"),
+            (b"100644", b"100755"),
+        ];
+        assert_eq!(modes, expected);
+    }
+
     #[test]
     fn trees() {
         let bytes = b"100644 a b.proto\0\x01\x02\x03\x04\
                       40000 sub\0\x05\x06\x07\x08";
-        let directory = parse_tree(bytes, 4).expect("a tree");
+        let directory = parse_tree(bytes, ID);
 
         let entries: Vec<_> = directory
             .iter()
@@ -244,7 +314,7 @@ mod tests {
         let end_of_first_entry = 21;
         for end in 1..bytes.len() {
             let is_whole = end == end_of_first_entry;
-            assert_eq!(parse_tree(&bytes[..end], 4).is_some(), is_whole, "{end}");
+            assert_eq!(is_whole_tree(&bytes[..end], ID), is_whole, "{end}");
         }
     }
 

@@ -14,7 +14,7 @@ use foldhash::HashMap;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// The output limit in bytes. A few repeatedly nested trees can expand to billions of files.
-const MAX_OUTPUT: u64 = 256 << 20;
+pub(super) const MAX_OUTPUT: u64 = 256 << 20;
 
 /// A command's exit status and output.
 #[derive(Debug)]

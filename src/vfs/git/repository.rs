@@ -16,8 +16,10 @@ use super::command::{
     HOOK_VARIABLES, failure_reason, git_command, incomplete_list_warning, needed_unfetched_object,
 };
 use super::logged::SharedLogs;
-use super::objects::{Directory, INDEX_ID, ObjectReader, parse_index, parse_tree};
+use super::objects::{Commit, Directory, INDEX_ID, Trees, is_whole_tree, parse_index, parse_tree};
 use super::processes::CommandCache;
+use super::reader::ObjectReader;
+use super::segments::FirstParents;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel::lock;
 use crate::shell::CommandLine;
@@ -58,6 +60,14 @@ pub struct Repository {
     unfetched: OnceLock<HashSet<String>>,
     /// Cached directories, keyed by tree ID, or by `:PATH` for the index.
     directories: Cache<Arc<str>, Arc<Directory>>,
+    /// The trees of the commits that were listed. With a tree, this has all trees below it.
+    pub(super) whole_trees: Mutex<Trees>,
+    /// The listings of all files, by the ID of the root tree.
+    pub(super) listings: Cache<Arc<str>, Arc<str>>,
+    /// By ID. `None` for other objects.
+    pub(super) commits: Cache<String, Option<Arc<Commit>>>,
+    /// By the commit that the ranges exclude.
+    pub(super) first_parents: Cache<Option<String>, FirstParents>,
     pub(super) shared_logs: SharedLogs,
 }
 
@@ -87,6 +97,10 @@ impl Repository {
             object_reader: Mutex::default(),
             unfetched: OnceLock::new(),
             directories: Cache::default(),
+            whole_trees: Mutex::default(),
+            listings: Cache::default(),
+            commits: Cache::default(),
+            first_parents: Cache::default(),
             shared_logs: SharedLogs::default(),
         }
     }
@@ -292,6 +306,40 @@ impl Repository {
         origin: impl Fn() -> Origin,
         max_size: MaxSize,
     ) -> Result<Vec<u8>> {
+        self.read_first(
+            &mut lock(&self.object_reader),
+            &[id.into()],
+            origin,
+            max_size,
+        )
+    }
+
+    /// Reads tree objects, which is much faster than one by one. Nothing else can be read until the iterator is dropped.
+    pub(super) fn read_trees(&self, ids: &[Arc<str>]) -> impl Iterator<Item = Result<Vec<u8>>> {
+        let mut reader = lock(&self.object_reader);
+        (0..ids.len()).map(move |index| {
+            let (origin, max_size) = (|| self.origin(), MaxSize::default());
+            let tree = self.read_first(&mut reader, &ids[index..], origin, max_size)?;
+            self.require_whole(tree, &ids[index])
+        })
+    }
+
+    fn require_whole(&self, tree: Vec<u8>, id: &str) -> Result<Vec<u8>> {
+        if !is_whole_tree(&tree, id) {
+            return Err(self.error(format!("the tree {id} is corrupt")));
+        }
+        Ok(tree)
+    }
+
+    /// Reads the first of `ids`, and lets git prepare the next ones.
+    fn read_first(
+        &self,
+        reader: &mut Option<ObjectReader>,
+        ids: &[Arc<str>],
+        origin: impl Fn() -> Origin,
+        max_size: MaxSize,
+    ) -> Result<Vec<u8>> {
+        let id = &*ids[0];
         // Don't request objects that are known to be unfetched. Some versions of `git cat-file`
         // exit on them, so each attempt would cost a new process.
         if self.unfetched.get().is_some_and(|ids| ids.contains(id)) {
@@ -299,7 +347,7 @@ impl Repository {
             return Err(self.with_fetch_help(InputError::new(ErrorKind::Git, &origin(), message)));
         }
 
-        match self.ask_object_reader(id, max_size.bytes()) {
+        match self.ask_object_reader(reader, ids, max_size.bytes()) {
             Ok(Some(content)) => Ok(content),
             Ok(None) => Err(max_size.exceeded(&origin())),
             Err(reason) => {
@@ -325,16 +373,20 @@ impl Repository {
         missing.map(str::to_owned).collect()
     }
 
-    /// Calls [`ObjectReader::read`], starting the reader if necessary.
-    fn ask_object_reader(&self, id: &str, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
-        let mut slot = lock(&self.object_reader);
+    /// Calls [`ObjectReader::read_first`], starting the reader if necessary.
+    fn ask_object_reader(
+        &self,
+        slot: &mut Option<ObjectReader>,
+        ids: &[Arc<str>],
+        max_bytes: u64,
+    ) -> io::Result<Option<Vec<u8>>> {
         let mut reader = match slot.take() {
             Some(reader) => reader,
-            None => ObjectReader::start(self.command(&["cat-file", "--batch"]))?,
+            None => ObjectReader::start(|args| self.command(args))?,
         };
 
         // Discard the process after any error other than a missing object.
-        let content = reader.read(id, max_bytes);
+        let content = reader.read_first(ids, max_bytes);
         let failure = content.as_ref().err().map(io::Error::kind);
         if matches!(failure, None | Some(io::ErrorKind::NotFound)) {
             *slot = Some(reader);
@@ -350,15 +402,11 @@ impl Repository {
         origin: impl Fn() -> Origin,
     ) -> Result<Arc<Directory>> {
         cached(&self.directories, id, || {
-            let tree = self.read_object(id, origin, MaxSize::default())?;
-
-            // ID length depends on the repository's hash function. Trees store IDs in binary,
-            // whereas `id` is hex.
-            let bytes_per_id = id.len() / 2;
-            match parse_tree(&tree, bytes_per_id) {
-                Some(directory) => Ok(Arc::new(directory)),
-                None => Err(self.error(format!("the tree {id} is corrupt"))),
+            if let Some(tree) = lock(&self.whole_trees).get(id) {
+                return Ok(Arc::new(parse_tree(tree, id)));
             }
+            let tree = self.read_object(id, origin, MaxSize::default())?;
+            Ok(Arc::new(parse_tree(&self.require_whole(tree, id)?, id)))
         })
     }
 

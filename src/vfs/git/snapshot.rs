@@ -90,12 +90,12 @@ impl Snapshot {
     }
 
     /// Returns the ID of the root tree, or `None` for the index.
+    pub(super) fn root_tree(&self) -> Option<&Arc<str>> {
+        (!self.is_index()).then_some(&self.root)
+    }
+
     pub(super) fn tree_id(&self) -> Option<&str> {
-        if self.is_index() {
-            None
-        } else {
-            Some(&self.root)
-        }
+        self.root_tree().map(|id| &**id)
     }
 
     pub fn origin(&self, path: &Path) -> Origin {

@@ -14,14 +14,15 @@ use crate::model::{
     with_slashes,
 };
 use crate::shell::CommandLine;
-use crate::vfs::git::CheckedRevision;
-use crate::vfs::git::{ChangedFile, Listing, LoggedCommit, Repository, Snapshot};
+use crate::vfs::git::{
+    ChangedFile, CheckedRevision, CommitRange, Listing, LoggedCommit, Repository, Snapshot,
+};
 
 /// The number of bytes that may be read for each [`ReadPurpose`]. Reaching it leaves a check undecided, so it must be
 /// enough for any real history. The first 75 versions of Google's `compute.proto` have 213 MiB.
 const MAX_BYTES: usize = 1 << 30;
 
-/// The maximum number of `git log` invocations. Each commit that moved one of the changed types needs one.
+/// The maximum number of logs. Each commit that moved one of the changed types needs one.
 const MAX_LOGS: usize = 5_000;
 
 /// The maximum number of branches of one stack that are searched, newest first.
@@ -187,14 +188,14 @@ impl Archive {
     /// Whether a `release` is neither one of the commits since the baseline nor a later one. Those have the new members
     /// themselves, perhaps under other names.
     pub fn is_beside_checked(&self, release: &str) -> Result<bool> {
-        let contains = |later: &str, earlier: &str| self.repository.is_ancestor(earlier, later);
         let checked = self.checked_commit()?;
         // No release has a change that is not committed yet.
         if checked == self.base {
             return Ok(true);
         }
-        let is_own = contains(&checked, release)? && !contains(&self.base, release)?;
-        Ok(!is_own && !contains(release, &checked)?)
+        let own = self.repository.commits_between(&self.base, &checked)?;
+        Ok(!own.lines().contains(&release)
+            && !self.repository.is_dated_ancestor(&checked, release)?)
     }
 
     /// Runs a `search` whose gaps in a partial clone do not make the result incomplete.
@@ -205,14 +206,22 @@ impl Archive {
         result
     }
 
-    pub(super) fn list(&mut self, commit: &str) -> Result<Option<Listing>> {
+    /// Lists at least the files of a `commit` that have the extension of `path`.
+    pub(super) fn list_like(&mut self, commit: &str, path: &str) -> Result<Option<Listing>> {
+        let list = |snapshot: Snapshot| {
+            if self.repository.file_types.is_schema(path.as_ref()) {
+                snapshot.schemas_and_links()
+            } else {
+                snapshot.all_files()
+            }
+        };
         let snapshot = self.repository.snapshot_of_id(commit, commit);
-        self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))
+        self.if_available(snapshot.and_then(list))
     }
 
-    pub(super) fn list_checked(&mut self) -> Result<Option<Listing>> {
+    pub(super) fn list_checked_like(&mut self, path: &str) -> Result<Option<Listing>> {
         match self.checked.clone() {
-            Some(commit) => self.list(&commit),
+            Some(commit) => self.list_like(&commit, path),
             None => self.if_available(self.repository.work_tree_files()),
         }
     }
@@ -232,11 +241,9 @@ impl Archive {
     /// Returns the IDs of some other branches that have the first commit of the checked one, as in a stack of branches.
     pub fn related_branches(&self) -> Result<Vec<String>> {
         let checked = self.checked_commit()?;
-        let range = format!("{}..{checked}", self.base);
-        let own_commits = self
-            .repository
-            .output(&["rev-list", "--first-parent", &range, "--"])?;
-        let Some(first) = own_commits.lines().last() else {
+        let range = CommitRange::between(&self.base, &checked);
+        let own_commits = self.repository.first_parent_ids(range)?;
+        let Some(first) = own_commits.last() else {
             return Ok(Vec::new());
         };
         let tips = self.repository.output(&[
@@ -280,16 +287,20 @@ impl Archive {
         }))
     }
 
-    /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
+    /// Lists the first-parent commits that changed `paths`, newest first. Returns `None`
     /// if data is missing or a limit is reached.
-    pub fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
-        self.run_log(|repository| repository.shared_log_of_files(start, paths))
+    pub fn log(
+        &mut self,
+        range: CommitRange<'_>,
+        paths: &[&str],
+    ) -> Result<Option<Vec<LoggedCommit>>> {
+        self.run_log(|repository| repository.log_in_range(range, paths))
     }
 
     /// Like [`Self::log`], for the files with a `suffix` that are directly in one of `directories`.
     pub fn log_of_directories(
         &mut self,
-        range: &str,
+        range: CommitRange<'_>,
         directories: &[String],
         suffix: &str,
     ) -> Result<Option<Vec<LoggedCommit>>> {

@@ -12,4 +12,4 @@ mod walk;
 
 pub use archive::{Archive, ArchivedText, ReadPurpose};
 pub use originals::Originals;
-pub use walk::{CommitRange, Followed, Presence, Trace};
+pub use walk::{Followed, Presence, Trace};

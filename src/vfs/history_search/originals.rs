@@ -153,8 +153,8 @@ impl Originals {
             return Ok(Rc::clone(remaining));
         }
         let listings = OldNew {
-            old: archive.list(&Arc::clone(&archive.base))?,
-            new: archive.list_checked()?,
+            old: archive.list_like(&Arc::clone(&archive.base), copy)?,
+            new: archive.list_checked_like(copy)?,
         };
         let files = listings
             .as_ref()
@@ -179,7 +179,7 @@ impl Originals {
             return Ok(Rc::clone(candidates));
         }
 
-        let listing = archive.list(commit)?;
+        let listing = archive.list_like(commit, copy)?;
         let files = files_like(listing.as_ref(), copy);
         let mut gone = Vec::new();
         for (&path, id) in &files {

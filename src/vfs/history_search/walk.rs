@@ -1,8 +1,8 @@
 //! Follows declarations back through the first-parent history of the baseline.
 //!
-//! A single `git log` covers many files. No other file is read as long as a declaration stays in its
+//! A single log covers many files. No other file is read as long as a declaration stays in its
 //! file. At the commit that added the declaration to that file, the language searches the commit's other
-//! files. If the declaration was moved from one of them, a new `git log` continues with that file.
+//! files. If the declaration was moved from one of them, a new log continues with that file.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -10,13 +10,13 @@ use std::sync::Arc;
 
 use super::archive::{Archive, ArchivedText, ReadPurpose};
 use crate::model::{OldNew, Result};
-use crate::vfs::git::ChangedFile;
+use crate::vfs::git::{ChangedFile, CommitRange};
 
 /// The maximum number of earlier versions of a declaration. A busy file can have many more, in which
 /// only its other declarations changed.
 const MAX_VERSIONS: usize = 1_000;
 
-/// The maximum number of paths per `git log`.
+/// The maximum number of paths per log, which can end up on the command line of git.
 const MAX_PATHS: usize = 200;
 
 /// The part of a history walk that depends on the language.
@@ -86,41 +86,6 @@ impl<D> Followed<D> {
     }
 }
 
-/// A stretch of first-parent history.
-#[derive(Clone, Copy)]
-pub struct CommitRange<'a> {
-    /// The newest commit.
-    pub last: &'a str,
-    /// The commit whose own history is left out, if any.
-    pub excluded: Option<&'a str>,
-}
-
-impl<'a> CommitRange<'a> {
-    /// The whole history of `last`.
-    pub fn up_to(last: &'a str) -> Self {
-        Self {
-            last,
-            excluded: None,
-        }
-    }
-
-    /// The commits that `last` has and `excluded` lacks.
-    pub fn between(excluded: &'a str, last: &'a str) -> Self {
-        Self {
-            last,
-            excluded: Some(excluded),
-        }
-    }
-
-    /// Returns the argument for `git log`.
-    pub fn argument(self) -> String {
-        match self.excluded {
-            Some(excluded) => format!("{excluded}..{}", self.last),
-            None => self.last.to_owned(),
-        }
-    }
-}
-
 impl Archive {
     /// Passes the version of each declaration's file before each of `commits` to `trace`, newest first.
     pub fn walk<T: Trace>(
@@ -145,7 +110,7 @@ impl Archive {
     }
 }
 
-/// One run of `git log`.
+/// One log, and the declarations that follow it.
 struct LogQuery<D> {
     start: String,
     files: BTreeMap<Arc<str>, Vec<Followed<D>>>,
@@ -181,9 +146,8 @@ impl<T: Trace> CommitWalk<'_, T> {
         let range = CommitRange {
             last: &start,
             excluded: self.excluded,
-        }
-        .argument();
-        for commit in self.archive.log(&range, &paths)?.unwrap_or_default() {
+        };
+        for commit in self.archive.log(range, &paths)?.unwrap_or_default() {
             let Some(parent) = &commit.parent else {
                 if files.values().flatten().any(Followed::is_present) {
                     self.archive.note_end_of_log(&commit)?;

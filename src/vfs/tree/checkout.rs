@@ -79,7 +79,9 @@ impl Workspace {
     pub(super) fn changes(&self, old: &Snapshot, new: &FileTree) -> Result<Arc<ChangedFiles>> {
         let key = (old.clone(), new.0.storage.clone());
         cached(&self.0.changes, &key, || {
-            old.prefetch(new.snapshot());
+            if new.snapshot().is_none() {
+                old.repository.prefetch_work_tree_files();
+            }
             ChangedFiles::in_git(old, new.snapshot()).map(Arc::new)
         })
     }

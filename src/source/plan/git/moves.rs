@@ -265,7 +265,7 @@ pub fn is_saved_from(
     let (repository, Some(commit)) = (&tracked.repository, tracked.commit_id()?) else {
         return Ok(false);
     };
-    let log = repository.shared_log_of_files(&commit, &[&with_slashes(&tracked.path)])?;
+    let log = repository.log_of_files(&commit, &[&with_slashes(&tracked.path)])?;
     let files = log.iter().flat_map(|commit| &commit.files).take(MAX_STATES);
     // A state that cannot be read, as in a partial clone, is no evidence.
     let mut texts = files.filter_map(|file| repository.content(file.ids.new.as_ref()?).ok());

@@ -17,7 +17,7 @@ use crate::lang::found::TypeAddress;
 use crate::model::{Result, extensions, with_slashes};
 use crate::vfs::{Archive, ArchivedText, CommitRange, LoggedCommit, ReadPurpose};
 
-/// The maximum number of directories per `git log`.
+/// The maximum number of directories per log.
 const MAX_DIRECTORIES: usize = 200;
 
 /// A package that has gained types, at the current point of a search back in time.
@@ -71,11 +71,10 @@ pub(super) fn former_places(
         let range = CommitRange {
             last: &last,
             ..commits
-        }
-        .argument();
+        };
         let log = search
             .archive
-            .log_of_directories(&range, &directories, extensions::PROTO)?;
+            .log_of_directories(range, &directories, extensions::PROTO)?;
         for commit in log.unwrap_or_default() {
             if !search.archive.is_incomplete() {
                 search.undo(&commit)?;

@@ -171,7 +171,10 @@ impl Search<'_, '_> {
         }
         let start = self.options.branch_start(self.indices, archive)?;
         let start = start.unwrap_or_else(|| Arc::clone(&archive.base));
-        let saves = archive.log(&start, &paths[..paths.len().min(MAX_SAVED_PATHS)])?;
+        let saves = archive.log(
+            CommitRange::up_to(&start),
+            &paths[..paths.len().min(MAX_SAVED_PATHS)],
+        )?;
         let Some(save) = saves.iter().flatten().next() else {
             return Ok(Vec::new());
         };
@@ -371,7 +374,7 @@ impl Search<'_, '_> {
         let mut last = archive.checked_commit()?;
         // CI builds a pull request as a merge into its target, whose second parent is the branch.
         if archive.first_parent(&last)?.as_deref() == Some(&*start)
-            && let Some(branch) = archive.repository().commit_id(&format!("{last}^2"))?
+            && let Some(branch) = archive.repository().second_parent(&last)?
         {
             last = branch.into();
         }
