@@ -30,6 +30,6 @@ pub use syntax::ParsedProto;
 pub use syntax::spans;
 pub use syntax::{
     Extends, FileHeader, Insertion, MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES,
-    OptionAssignment, Outline, PROTOC, Span, SyntaxError, field_key, parse, parse_generated,
-    scan_extension_names, scan_file, scan_tokens, scan_type_names, tokens,
+    OptionAssignment, Outline, PROTOC, Span, SyntaxError, VersionScanner, field_key, parse,
+    parse_generated, scan_extension_names, scan_file, scan_tokens, scan_type_names, tokens,
 };

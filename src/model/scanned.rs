@@ -49,7 +49,7 @@ pub struct ScannedExtension {
 }
 
 /// A reference to a named type from a field or a method.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct TypeUse {
     /// A hash that identifies the field or method within its type, in every version.
     pub member: u64,

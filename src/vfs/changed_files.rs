@@ -61,11 +61,11 @@ impl ChangedFiles {
             changes.add_untracked(path.into());
         }
         // `git diff` does not look at files that are marked `--assume-unchanged`, for example, so assume that
-        // they changed. A file that a sparse checkout omits is not deleted.
-        for path in work_tree.hidden_from_diff().map(PathBuf::from) {
-            if !repository.work_tree_lacks(&path)? {
+        // they changed.
+        for (path, is_on_disk) in repository.hidden_from_diff()? {
+            if is_on_disk {
                 changes.paths.entry(path).or_insert(FileChange::Edited);
-            } else if !repository.omitted_by_sparse_checkout()?.contains(&path) {
+            } else {
                 changes.paths.insert(path, FileChange::Deleted);
             }
         }

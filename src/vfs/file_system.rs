@@ -160,9 +160,12 @@ impl FileSystem {
         else {
             return Ok(Vec::new());
         };
+        if !repository.is_sparse()? {
+            return Ok(Vec::new());
+        }
         let mut children = BTreeSet::new();
-        for file in below(repository.omitted_by_sparse_checkout()?, &path) {
-            let mut parts = file.iter();
+        for file in repository.work_tree_files()?.skipped_below(&path) {
+            let mut parts = Path::new(file).iter().skip(path.iter().count());
             let path = directory.join(parts.next().unwrap_or_default());
             children.insert(Child {
                 name: Child::name_of(&path),
@@ -243,7 +246,10 @@ impl FileSystem {
                 .checkout
                 .is_some_and(|checkout| checkout.may_be_sparse)
             && let Some(LocatedPath { repository, path }) = self.repositories.try_locate(&path)?
-            && below(repository.omitted_by_sparse_checkout()?, &path)
+            && repository.is_sparse()?
+            && repository
+                .work_tree_files()?
+                .skipped_below(&path)
                 .next()
                 .is_some()
         {
@@ -326,11 +332,4 @@ impl FileSystem {
 /// or `;`, which rules it out without running git.
 fn may_be_symlink_text(text: &[u8]) -> bool {
     text.len() as u64 <= MAX_TARGET_BYTES && !text.iter().any(|byte| b"\n{;".contains(byte))
-}
-
-/// Returns the files at or below `path`, relative to it.
-fn below<'f>(files: &'f BTreeSet<PathBuf>, path: &'f Path) -> impl Iterator<Item = &'f Path> {
-    files
-        .range(path.to_owned()..)
-        .map_while(move |file| file.strip_prefix(path).ok())
 }

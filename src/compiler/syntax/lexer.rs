@@ -49,7 +49,7 @@ pub(super) enum TokenKind {
 pub(super) struct Lexer<'a> {
     pub(super) text: &'a [u8],
     /// The offset of the next unread byte.
-    offset: usize,
+    pub(super) offset: usize,
     /// Errors from both the lexer and the parser.
     pub(super) errors: Vec<SyntaxError>,
     /// Whether the remaining input was skipped. This suppresses further parser errors, which would

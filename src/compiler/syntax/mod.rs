@@ -32,7 +32,7 @@ pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;
 use parser::{ParseMode, Parser};
-pub use scan::{field_key, scan_file};
+pub use scan::{VersionScanner, field_key, scan_file};
 pub use span::{Span, SyntaxError};
 pub use statements::ParsedProto;
 #[cfg(any(test, fuzzing))]

@@ -11,6 +11,7 @@ use std::{iter, mem};
 use ecow::{EcoString, eco_format};
 use foldhash::quality::RandomState;
 use foldhash::{HashMap, HashSet};
+use memchr::memmem;
 
 use super::header::FileHeader;
 use super::lexer::{Lexer, TokenKind, integer_value};
@@ -32,13 +33,57 @@ const MAX_ENCLOSING: usize = 100;
 
 /// Lists the top-level declarations of a file, and the types that their fields and methods use.
 pub fn scan_file(text: &[u8]) -> ScannedFile {
+    summarize(text, TopLevelStatement::read)
+}
+
+/// Scans one version of a file after another. A commit edits a few of hundreds of declarations, so those whose text the
+/// previous version had are not read again.
+#[derive(Default)]
+pub struct VersionScanner {
+    /// By a digest of the text, which starts where the statement before it ends.
+    known: HashMap<u64, TopLevelStatement>,
+}
+
+impl VersionScanner {
+    /// Gives the same result as [`scan_file`].
+    pub fn scan(&mut self, text: &[u8]) -> ScannedFile {
+        let mut previous = mem::take(&mut self.known);
+        // The end of a statement is only known after reading it, but it is usually the next `}` at the start of a line.
+        let mut likely_ends = memmem::find_iter(text, b"\n}").map(|newline| newline + 2);
+        let mut end = 0;
+        summarize(text, |lexer| {
+            let start = lexer.offset;
+            // After a wrong guess, a new one for each statement before its end would take quadratic time.
+            if start < end {
+                return TopLevelStatement::read(lexer);
+            }
+            end = likely_ends.find(|&end| end > start).unwrap_or(usize::MAX);
+            let key = text.get(start..end).map(|text| DIGEST_KEY.hash_one(text));
+
+            let known = key.and_then(|key| previous.remove(&key));
+            if known.is_some() {
+                lexer.offset = end;
+            }
+            let statement = known.or_else(|| TopLevelStatement::read(lexer))?;
+            if lexer.offset == end && end < text.len() && lexer.errors.is_empty() {
+                self.known.extend(key.map(|key| (key, statement.clone())));
+            }
+            Some(statement)
+        })
+    }
+}
+
+fn summarize(
+    text: &[u8],
+    mut read: impl FnMut(&mut Lexer<'_>) -> Option<TopLevelStatement>,
+) -> ScannedFile {
     let header = FileHeader::scan(text);
     let mut lexer = Lexer::new(text);
     let mut statements = Vec::new();
     let mut settings = DIGEST_KEY.build_hasher();
     let mut names = HashSet::default();
     let mut has_errors = false;
-    while let Some(statement) = TopLevelStatement::read(&mut lexer) {
+    while let Some(statement) = read(&mut lexer) {
         has_errors |= statement.is_unbalanced;
         if statement.is_setting {
             statement.digest.hash(&mut settings);
@@ -59,15 +104,14 @@ pub fn scan_file(text: &[u8]) -> ScannedFile {
         has_errors: has_errors || !lexer.errors.is_empty(),
         ..ScannedFile::default()
     };
-    for mut statement in statements {
-        let uses = statement.take_uses();
+    for statement in statements {
         let scanned = Arc::new(ScannedType {
             name: FullName {
                 namespace: Arc::clone(&package),
                 simple: statement.name,
             },
             digest: DIGEST_KEY.hash_one((settings, statement.digest)),
-            uses,
+            uses: statement.uses,
             aliases: Vec::new(),
         });
         for extended in statement.extended {
@@ -84,14 +128,15 @@ pub fn scan_file(text: &[u8]) -> ScannedFile {
     file
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct TopLevelStatement {
     /// Empty unless the statement declares a message, an enum or a service.
     name: EcoString,
     /// A hash of the tokens, so comments and formatting do not affect it.
     digest: u64,
-    /// Each with the scope of its field.
-    uses: Vec<(u64, TypeUse)>,
+    uses: Vec<TypeUse>,
+    /// The uses until the end of the statement is reached, each with the scope of its field.
+    scoped_uses: Vec<(u64, TypeUse)>,
     /// Maps the scope of each nested type to the one around it.
     nested: HashMap<u64, u64>,
     /// The messages named by `extend` blocks, at any depth.
@@ -134,6 +179,7 @@ impl TopLevelStatement {
             }
             if scopes.is_empty() {
                 statement.digest = hasher.finish();
+                statement.uses = statement.take_uses();
                 return Some(statement);
             }
             words.clear();
@@ -179,7 +225,7 @@ impl TopLevelStatement {
                 member: DIGEST_KEY.hash_one((name, position)),
                 name: join(type_name),
             };
-            self.uses.push((0, used));
+            self.scoped_uses.push((0, used));
         }
     }
 
@@ -202,7 +248,7 @@ impl TopLevelStatement {
                 member: field_in_scope(scope, integer_value(number)),
                 name: join(type_name),
             };
-            self.uses.push((scope, used));
+            self.scoped_uses.push((scope, used));
         }
     }
 
@@ -210,7 +256,7 @@ impl TopLevelStatement {
     /// `Money`, its unchanged `Money total = 1` thus switches to `Order.Money`.
     fn take_uses(&mut self) -> Vec<TypeUse> {
         let mut uses = Vec::new();
-        for (scope, mut used) in mem::take(&mut self.uses) {
+        for (scope, mut used) in mem::take(&mut self.scoped_uses) {
             let first = used.name.split('.').next().unwrap_or_default().as_bytes();
             let enclosing = iter::successors(Some(scope), |scope| self.nested.get(scope).copied());
             let mut candidates = enclosing

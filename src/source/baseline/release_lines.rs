@@ -29,9 +29,9 @@ pub(super) fn last_releases(repository: &Repository) -> Result<Vec<BranchTip>> {
         last.extend(last_hotfix(repository, line)?);
     }
     if last.len() > MANY_LINES {
-        let own = repository.first_parent_ids(CommitRange::up_to("HEAD"))?;
-        let own: HashSet<_> = own.iter().map(String::as_str).collect();
-        last.retain(|(_, id)| !own.contains(id));
+        let on_branch = repository.first_parent_ids(CommitRange::up_to("HEAD"))?;
+        let on_branch: HashSet<_> = on_branch.iter().map(String::as_str).collect();
+        last.retain(|(_, id)| !on_branch.contains(id));
     }
 
     let tips = last.into_iter().map(|(release, id)| BranchTip {

@@ -7,6 +7,7 @@ mod edits;
 mod file;
 mod formats;
 mod fuzz;
+mod git;
 mod properties;
 mod numbers;
 mod reference;
@@ -14,5 +15,6 @@ mod relative;
 mod sharing;
 mod soundness;
 mod sources;
+mod versions;
 
 pub(crate) use numbers::{Random, is_small_sample, repeat, sample};

@@ -7,6 +7,7 @@ use chrono::DateTime;
 use super::objects::Commit;
 use super::repository::Repository;
 use crate::model::Result;
+use crate::parallel::lock;
 use crate::vfs::cache::cached;
 
 /// How many commits are read one by one before git is asked to walk them. Up to here, that is faster than starting a
@@ -21,9 +22,22 @@ impl Repository {
 
     fn read_commit(&self, id: &str) -> Result<Option<Arc<Commit>>> {
         cached(&self.commits, id, || {
-            let object = self.content(id)?;
-            Ok(Commit::parse(id, &String::from_utf8_lossy(&object)).map(Arc::new))
+            Ok(Commit::parse(id, &self.content(id)?).map(Arc::new))
         })
+    }
+
+    /// Returns the root trees of those `ids` that are commits. The unknown ones are read in one batch.
+    pub(super) fn root_trees(&self, ids: &[&str]) -> Result<Vec<Arc<str>>> {
+        let is_missing = |id: &&&str| !lock(&self.commits).contains_key(**id);
+        let missing: Vec<Arc<str>> = ids.iter().filter(is_missing).map(|&id| id.into()).collect();
+        for (id, object) in missing.iter().zip(self.read_objects(&missing)) {
+            let commit = Commit::parse(id, &object?).map(Arc::new);
+            lock(&self.commits).insert(id.to_string(), commit);
+        }
+        let commits = ids.iter().filter_map(|id| self.read_commit(id).transpose());
+        commits
+            .map(|commit| Ok(Arc::clone(&commit?.tree)))
+            .collect()
     }
 
     /// Whether the object with this ID is a commit. A tag can also point to a tree or a blob.

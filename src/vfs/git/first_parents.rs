@@ -237,14 +237,14 @@ impl Segment {
         repository: &Repository,
         steps: &[Step],
     ) -> Result<DirectoryLog> {
-        let mut log = DirectoryLog::new();
+        let mut log = DirectoryLog::default();
         let Some((_, newest)) = steps.first() else {
             return Ok(log);
         };
         let older = steps.iter().map(|(_, trees)| &trees.old);
         let ids = [&newest.new].into_iter().chain(older).flatten();
         let ids = ids.cloned().collect_vec();
-        let mut trees = repository.read_trees(&ids);
+        let mut trees = repository.read_objects(&ids);
         let mut read = |id: &Option<Arc<str>>| {
             let tree = id.as_ref().and_then(|_| trees.next());
             tree.unwrap_or(Ok(Vec::new()))
@@ -258,9 +258,13 @@ impl Segment {
         let mut new = read(&newest.new)?;
         for (commit, ids) in steps {
             let old = read(&ids.old)?;
-            let any_id = ids.new.as_ref().or(ids.old.as_ref());
-            let trees = [&old[..], &new[..]].into();
-            for entries in differing_entries(trees, any_id.map_or("", |id| id)) {
+            let any_id = ids
+                .new
+                .as_deref()
+                .or(ids.old.as_deref())
+                .unwrap_or_default();
+            let differing = differing_entries([&old[..], &new[..]].into(), any_id);
+            for entries in differing.ok_or_else(|| repository.corrupt_tree(any_id))? {
                 if let Some(entry) = entries.new.or(entries.old).filter(is_kept) {
                     self.change_count += 1;
                     let changes = log.entry(entry.name().into_owned()).or_default();

@@ -3,7 +3,6 @@
 //! A check can visit hundreds of commits, so only the log itself spawns a process. Everything else
 //! is read from git objects.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -13,15 +12,11 @@ use itertools::Itertools;
 use super::changes::ChangedPath;
 use super::first_parents::{CommitRange, Name, Wanted};
 use super::logged::{ChangedFile, LOG, LoggedCommit};
-use super::objects::{Directory, EntryKind, TreeEntry, short_id};
+use super::objects::{EntryKind, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result, with_slashes};
 use crate::vfs::max_size::MaxSize;
-
-/// The maximum total length of the paths visited when comparing two commits. A malicious tree can
-/// contain billions of files.
-const MAX_PATH_BYTES: usize = 16 << 20;
 
 impl LoggedCommit {
     pub fn snapshot(&self, repository: &Arc<Repository>) -> Snapshot {
@@ -199,54 +194,11 @@ impl Repository {
         Ok(parse_log(&self.output(&log_args(options, range, paths))?))
     }
 
-    /// Returns the regular files that differ between two commit IDs. Symlinks and submodules count as
-    /// absent.
-    ///
-    /// The result is silently truncated once the visited paths exceed [`MAX_PATH_BYTES`].
-    pub fn files_changed_between(&self, commits: OldNew<&str>) -> Result<Vec<ChangedFile>> {
-        let top = OldNew {
-            old: Some(self.tree_of(commits.old)?),
-            new: Some(self.tree_of(commits.new)?),
-        };
-        let mut pending = vec![(String::new(), top)];
-        let mut changed = Vec::new();
-        let mut path_bytes = 0;
-
-        while let Some((prefix, trees)) = pending.pop() {
-            let old = self.directory_or_empty(trees.old.as_ref())?;
-            let new = self.directory_or_empty(trees.new.as_ref())?;
-
-            for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
-                path_bytes += prefix.len() + name.len() + 1;
-                if path_bytes > MAX_PATH_BYTES {
-                    return Ok(changed);
-                }
-
-                let entries = OldNew {
-                    old: old.get(name),
-                    new: new.get(name),
-                };
-                if let Some(trees) = differing_ids(entries, EntryKind::Directory) {
-                    pending.push((format!("{prefix}{name}/"), trees));
-                }
-                if let Some(ids) = differing_ids(entries, EntryKind::File) {
-                    let path = format!("{prefix}{name}");
-                    changed.push(ChangedFile { path, ids });
-                }
-            }
-        }
-        Ok(changed)
-    }
-
     /// Returns the blob ID at `path` in `commit`, following symlinks. Returns `None` for directories,
     /// submodules and missing paths.
     pub fn file_id(self: &Arc<Self>, commit: &str, path: &str) -> Result<Option<Arc<str>>> {
         let snapshot = Snapshot::of_commit(self, commit, commit, &self.tree_of(commit)?);
-        let path = Path::new(path);
-        if snapshot.is_dir(path)? || snapshot.enclosing_submodule(path)?.is_some() {
-            return Ok(None);
-        }
-        snapshot.object_id(path)
+        snapshot.file_id(path.as_ref())
     }
 
     /// Reads an object by ID.
@@ -257,26 +209,6 @@ impl Repository {
     pub fn content_within(&self, id: &str, max_size: MaxSize) -> Result<Vec<u8>> {
         self.read_object(id, || self.origin(), max_size)
     }
-
-    fn directory_or_empty(&self, tree: Option<&Arc<str>>) -> Result<Arc<Directory>> {
-        match tree {
-            Some(id) => self.read_tree(id, || self.origin()),
-            None => Ok(Arc::default()),
-        }
-    }
-}
-
-/// Returns the old and new object IDs of a tree entry if they differ. An entry that is not of
-/// `kind` is treated as absent.
-fn differing_ids(
-    entries: OldNew<Option<&TreeEntry>>,
-    kind: EntryKind,
-) -> Option<OldNew<Option<Arc<str>>>> {
-    let ids = entries.map(|entry| entry?.id_if(kind));
-    if ids.old == ids.new {
-        return None;
-    }
-    Some(ids)
 }
 
 /// Returns the arguments for a log that [`parse_log`] understands.

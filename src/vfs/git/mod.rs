@@ -15,7 +15,7 @@
 //! | `objects`, `commits`, `trees` | parse objects, and list the files of a commit |
 //! | `refs` | resolves names to full commit IDs |
 //! | `discovery` | finds the repository containing a path |
-//! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
+//! | `snapshot`, `files`, `listing` | access the files in a commit, the index or the working tree |
 //! | `changes` | computes diffs |
 //! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `branches` | finds merge bases and fork points |
@@ -26,6 +26,7 @@ mod processes;
 mod command;
 mod reader;
 mod objects;
+mod listing;
 mod logged;
 mod segments;
 mod repository;
@@ -35,7 +36,7 @@ mod commits;
 mod trees;
 mod discovery;
 mod snapshot;
-mod listing;
+mod files;
 mod changes;
 mod missing_revisions;
 mod branches;

@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashMap};
+use std::iter::zip;
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -38,7 +39,8 @@ impl Commit {
     /// parent 3c1f9d2…
     /// committer NAME <EMAIL> 1709251200 +0100
     /// ```
-    pub(super) fn parse(id: &str, object: &str) -> Option<Self> {
+    pub(super) fn parse(id: &str, object: &[u8]) -> Option<Self> {
+        let object = String::from_utf8_lossy(object);
         let values = |name| {
             let headers = object.lines().take_while(|line| !line.is_empty());
             headers.filter_map(move |header| header.strip_prefix(name))
@@ -57,8 +59,8 @@ impl Commit {
 /// synthetic IDs of the form `:PATH`.
 pub(super) const INDEX_ID: &str = ":";
 
-/// Tree objects by their IDs.
-pub(super) type Trees = foldhash::HashMap<Arc<str>, Vec<u8>>;
+/// The length of a SHA-256 ID.
+const MAX_ID_BYTES: usize = 32;
 
 /// Directory entries, keyed by name.
 pub(super) type Directory = BTreeMap<String, TreeEntry>;
@@ -101,6 +103,9 @@ impl EntryKind {
     }
 }
 
+/// A tree object, which is a sequence of [`RawEntry`]s.
+pub(super) type RawTree = Arc<[u8]>;
+
 /// An entry as a tree object has it: `100644 order.proto\0`, followed by the binary ID.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct RawEntry<'t> {
@@ -114,16 +119,24 @@ impl<'t> RawEntry<'t> {
         EntryKind::from_mode(self.mode)
     }
 
+    pub(super) fn is_named(self, name: &str) -> bool {
+        self.name == name.as_bytes()
+    }
+
     pub(super) fn name(self) -> Cow<'t, str> {
-        String::from_utf8_lossy(self.name)
+        // Validating is much faster than the lossy conversion.
+        str::from_utf8(self.name).map_or_else(|_| String::from_utf8_lossy(self.name), Cow::from)
     }
 
     pub(super) fn id(self) -> Arc<str> {
         const DIGITS: &[u8; 16] = b"0123456789abcdef";
-        let halves = self.id.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
-        let mut hex = String::with_capacity(2 * self.id.len());
-        hex.extend(halves.map(|half| char::from(DIGITS[usize::from(half)])));
-        hex.into()
+        let mut hex = [0; 2 * MAX_ID_BYTES];
+        for (digits, byte) in hex.chunks_exact_mut(2).zip(self.id) {
+            digits[0] = DIGITS[usize::from(byte >> 4)];
+            digits[1] = DIGITS[usize::from(byte & 0xf)];
+        }
+        let hex = hex.get(..2 * self.id.len()).unwrap_or_default();
+        str::from_utf8(hex).unwrap_or_default().into()
     }
 
     /// The order of a tree, in which the name of a directory ends with a slash.
@@ -145,7 +158,8 @@ impl From<RawEntry<'_>> for TreeEntry {
     }
 }
 
-/// The entries of a tree object. They end early if it is truncated, which [`is_whole_tree`] rules out.
+/// The entries of a tree object. They end early if it is corrupt.
+#[derive(Clone)]
 pub(super) struct RawEntries<'t> {
     rest: &'t [u8],
     id_bytes: usize,
@@ -175,10 +189,31 @@ impl<'t> Iterator for RawEntries<'t> {
     }
 }
 
-pub(super) fn is_whole_tree(tree: &[u8], id: &str) -> bool {
-    let mut entries = raw_entries(tree, id);
-    entries.by_ref().for_each(drop);
-    entries.rest.is_empty()
+impl RawEntries<'_> {
+    pub(super) fn ends_cleanly(mut self) -> bool {
+        self.by_ref().for_each(drop);
+        self.rest.is_empty()
+    }
+
+    /// Skips the entries that both have next. Consecutive versions of a directory differ in one or two entries, and
+    /// comparing bytes is much faster than splitting both into entries.
+    fn skip_shared(&mut self, other: &mut Self) {
+        const CHUNK: usize = 32;
+        if self.rest == other.rest {
+            (self.rest, other.rest) = (&[], &[]);
+            return;
+        }
+        let chunks = zip(self.rest.as_chunks::<CHUNK>().0, other.rest.as_chunks().0);
+        let shared = CHUNK * chunks.take_while(|(ours, theirs)| ours == theirs).count();
+
+        let mut start = 0;
+        while let Some(name_end) = memchr(0, &self.rest[start..shared])
+            && start + name_end + self.id_bytes < shared
+        {
+            start += name_end + 1 + self.id_bytes;
+        }
+        (self.rest, other.rest) = (&self.rest[start..], &other.rest[start..]);
+    }
 }
 
 pub(super) fn parse_tree(tree: &[u8], id: &str) -> Directory {
@@ -188,22 +223,30 @@ pub(super) fn parse_tree(tree: &[u8], id: &str) -> Directory {
         .collect()
 }
 
-/// Pairs the entries of two `trees` by name, and returns those that differ. `id` is that of either tree.
+/// Pairs the entries of two `trees` by name, and returns those that differ. `id` is that of either tree. Returns `None` if
+/// a tree is corrupt where it differs.
 pub(super) fn differing_entries<'t>(
     trees: OldNew<&'t [u8]>,
     id: &str,
-) -> impl Iterator<Item = OldNew<Option<RawEntry<'t>>>> + use<'t> {
-    let OldNew { old, new } = trees.map(|tree| raw_entries(tree, id));
-    // Nearly all entries are equal, which is much faster to see than their order.
-    let pairs = old.merge_join_by(new, |old: &RawEntry<'t>, new: &RawEntry<'t>| {
-        if old == new {
-            Ordering::Equal
-        } else {
-            old.order(*new)
+) -> Option<Vec<OldNew<Option<RawEntry<'t>>>>> {
+    let OldNew { mut old, mut new } = trees.map(|tree| raw_entries(tree, id));
+    let mut differing = Vec::new();
+    loop {
+        old.skip_shared(&mut new);
+        let order = match (old.clone().next(), new.clone().next()) {
+            (Some(old), Some(new)) => old.order(new),
+            (Some(_), None) => Ordering::Less,
+            (None, Some(_)) => Ordering::Greater,
+            (None, None) => return (old.ends_cleanly() && new.ends_cleanly()).then_some(differing),
+        };
+        let entries = OldNew {
+            old: order.is_le().then(|| old.next()).flatten(),
+            new: order.is_ge().then(|| new.next()).flatten(),
+        };
+        if entries.old != entries.new {
+            differing.push(entries);
         }
-    });
-    let pairs = pairs.map(|pair| pair.left_and_right());
-    pairs.filter_map(|(old, new)| (old != new).then_some(OldNew { old, new }))
+    }
 }
 
 /// Parses `git ls-files --stage -z` output into directories keyed by ID.
@@ -283,16 +326,19 @@ mod tests {
         let old = b"100644 a\0AAAA100644 a.b\0BBBB100644 z\0CCCC";
         let new = b"100644 a.b\0BBBB40000 a\0DDDD100755 z\0CCCC";
 
-        let modes = differing_entries([&old[..], &new[..]].into(), ID)
-            .map(|entries| entries.map(|entry| entry.map_or(&b"none"[..], |entry| entry.mode)))
-            .map(|modes| (modes.old, modes.new))
+        let kinds = differing_entries([&old[..], &new[..]].into(), ID)
+            .expect("whole trees")
+            .into_iter()
+            .map(|entries| {
+                (
+                    entries.old.map(RawEntry::kind),
+                    entries.new.map(RawEntry::kind),
+                )
+            })
             .collect_vec();
-        let expected: [(&[u8], &[u8]); 3] = [
-            (b"100644", b"none"),
-            (b"none", b"40000"),
-            (b"100644", b"100755"),
-        ];
-        assert_eq!(modes, expected);
+        let (file, directory) = (Some(EntryKind::File), Some(EntryKind::Directory));
+        let expected = [(file, None), (None, directory), (file, file)];
+        assert_eq!(kinds, expected);
     }
 
     #[test]
@@ -314,7 +360,11 @@ mod tests {
         let end_of_first_entry = 21;
         for end in 1..bytes.len() {
             let is_whole = end == end_of_first_entry;
-            assert_eq!(is_whole_tree(&bytes[..end], ID), is_whole, "{end}");
+            assert_eq!(
+                raw_entries(&bytes[..end], ID).ends_cleanly(),
+                is_whole,
+                "{end}"
+            );
         }
     }
 

@@ -10,10 +10,6 @@ use std::sync::Arc;
 
 use super::processes::spawn;
 
-/// The number of objects per request. A request must fit into the smallest pipe, 4 KiB, because git can be blocked
-/// by its answers while we still write.
-const BATCH_SIZE: usize = 50;
-
 /// The usual size of a pipe, so that one system call can empty it.
 const BUFFER_BYTES: usize = 64 << 10;
 
@@ -23,6 +19,17 @@ enum Protocol {
     Commands,
     /// Earlier versions write three times for each object.
     Ids,
+}
+
+impl Protocol {
+    /// The number of objects per request.
+    fn batch_size(self) -> usize {
+        match self {
+            Self::Commands => 1_000,
+            // Git answers while we still write, and both could wait for a full pipe. The smallest has 4 KiB.
+            Self::Ids => 50,
+        }
+    }
 }
 
 #[derive(Debug)]
@@ -66,7 +73,7 @@ impl ObjectReader {
     ) -> io::Result<Option<Vec<u8>>> {
         if self.unread.front() != ids.first() {
             self.skip_unread()?;
-            self.request(&ids[..ids.len().min(BATCH_SIZE)])?;
+            self.request(&ids[..ids.len().min(self.protocol.batch_size())])?;
         }
         self.read_answer(max_bytes)
     }

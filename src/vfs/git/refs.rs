@@ -8,6 +8,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
+use memchr::memmem;
 
 use super::repository::Repository;
 use crate::model::Result;
@@ -40,6 +41,19 @@ impl Refs {
                 id,
             })
         })
+    }
+
+    fn target(&self, full_name: &str) -> Option<&str> {
+        // Each subject looks up some refs among thousands, and a search of the text is much faster than splitting it.
+        let id_before = |ending: String| {
+            let end = memmem::find(self.0.as_bytes(), ending.as_bytes())?;
+            self.0[..end].rsplit('\n').next()
+        };
+        if full_name.contains(['\n', '^']) {
+            return None;
+        }
+        let peeled = id_before(format!(" {full_name}^{{}}\n"));
+        peeled.or_else(|| id_before(format!(" {full_name}\n")))
     }
 
     fn iter(&self) -> impl Iterator<Item = Ref<'_>> {
@@ -117,9 +131,7 @@ impl Repository {
     /// `git rev-parse` is not strict enough: if `refs/tags/v1` is missing, it accepts a branch with
     /// that name, `refs/heads/refs/tags/v1`.
     pub fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
-        let refs = self.refs()?;
-        let found = refs.iter().find(|listed| listed.name == full_name);
-        Ok(found.map(|listed| listed.id.to_owned()))
+        Ok(self.refs()?.target(full_name).map(str::to_owned))
     }
 
     /// Lists `HEAD` and all refs. One listing serves the whole run, so all subjects see the same commits.

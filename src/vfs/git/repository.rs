@@ -4,7 +4,7 @@
 //! never parses them as options. A failed command is an error rather than an empty result, except in the
 //! cases that [`Repository::query`] lists. Output is cached, so repeating a query doesn't spawn a process.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -15,8 +15,9 @@ use itertools::Itertools;
 use super::command::{
     HOOK_VARIABLES, failure_reason, git_command, incomplete_list_warning, needed_unfetched_object,
 };
+use super::listing::Listing;
 use super::logged::SharedLogs;
-use super::objects::{Commit, Directory, INDEX_ID, Trees, is_whole_tree, parse_index, parse_tree};
+use super::objects::{Commit, Directory, INDEX_ID, RawTree, parse_index, parse_tree, raw_entries};
 use super::processes::CommandCache;
 use super::reader::ObjectReader;
 use super::segments::FirstParents;
@@ -48,8 +49,8 @@ pub struct Repository {
     pub git_dir: PathBuf,
     pub environment: Environment,
     pub file_types: FileTypes,
-    /// The files that a sparse checkout omits.
-    pub(super) left_out: OnceLock<BTreeSet<PathBuf>>,
+    /// Whether the working tree has patterns for a sparse checkout.
+    pub(super) is_sparse: OnceLock<Result<bool>>,
     /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]
     /// apply to it.
     uses_hook_variables: bool,
@@ -60,10 +61,10 @@ pub struct Repository {
     unfetched: OnceLock<HashSet<String>>,
     /// Cached directories, keyed by tree ID, or by `:PATH` for the index.
     directories: Cache<Arc<str>, Arc<Directory>>,
-    /// The trees of the commits that were listed. With a tree, this has all trees below it.
-    pub(super) whole_trees: Mutex<Trees>,
-    /// The listings of all files, by the ID of the root tree.
-    pub(super) listings: Cache<Arc<str>, Arc<str>>,
+    /// Tree objects by their IDs.
+    pub(super) trees: Cache<Arc<str>, RawTree>,
+    /// By the ID of a commit's tree, or by the arguments of `git ls-files`.
+    pub(super) listings: Cache<String, Listing>,
     /// By ID. `None` for other objects.
     pub(super) commits: Cache<String, Option<Arc<Commit>>>,
     /// By the commit that the ranges exclude.
@@ -91,13 +92,13 @@ impl Repository {
             git_dir,
             environment: environment.clone(),
             file_types,
-            left_out: OnceLock::new(),
+            is_sparse: OnceLock::new(),
             uses_hook_variables,
             commands,
             object_reader: Mutex::default(),
             unfetched: OnceLock::new(),
             directories: Cache::default(),
-            whole_trees: Mutex::default(),
+            trees: Cache::default(),
             listings: Cache::default(),
             commits: Cache::default(),
             first_parents: Cache::default(),
@@ -314,21 +315,17 @@ impl Repository {
         )
     }
 
-    /// Reads tree objects, which is much faster than one by one. Nothing else can be read until the iterator is dropped.
-    pub(super) fn read_trees(&self, ids: &[Arc<str>]) -> impl Iterator<Item = Result<Vec<u8>>> {
+    /// Reads objects, which is much faster than one by one. Nothing else can be read until the iterator is dropped.
+    pub(super) fn read_objects(&self, ids: &[Arc<str>]) -> impl Iterator<Item = Result<Vec<u8>>> {
         let mut reader = lock(&self.object_reader);
         (0..ids.len()).map(move |index| {
-            let (origin, max_size) = (|| self.origin(), MaxSize::default());
-            let tree = self.read_first(&mut reader, &ids[index..], origin, max_size)?;
-            self.require_whole(tree, &ids[index])
+            let origin = || self.origin();
+            self.read_first(&mut reader, &ids[index..], origin, MaxSize::default())
         })
     }
 
-    fn require_whole(&self, tree: Vec<u8>, id: &str) -> Result<Vec<u8>> {
-        if !is_whole_tree(&tree, id) {
-            return Err(self.error(format!("the tree {id} is corrupt")));
-        }
-        Ok(tree)
+    pub(super) fn corrupt_tree(&self, id: &str) -> InputError {
+        self.error(format!("the tree {id} is corrupt"))
     }
 
     /// Reads the first of `ids`, and lets git prepare the next ones.
@@ -402,12 +399,18 @@ impl Repository {
         origin: impl Fn() -> Origin,
     ) -> Result<Arc<Directory>> {
         cached(&self.directories, id, || {
-            if let Some(tree) = lock(&self.whole_trees).get(id) {
-                return Ok(Arc::new(parse_tree(tree, id)));
-            }
-            let tree = self.read_object(id, origin, MaxSize::default())?;
-            Ok(Arc::new(parse_tree(&self.require_whole(tree, id)?, id)))
+            let tree = cached(&self.trees, id, || {
+                self.whole_tree(self.read_object(id, origin, MaxSize::default())?, id)
+            })?;
+            Ok(Arc::new(parse_tree(&tree, id)))
         })
+    }
+
+    pub(super) fn whole_tree(&self, tree: Vec<u8>, id: &str) -> Result<RawTree> {
+        if !raw_entries(&tree, id).ends_cleanly() {
+            return Err(self.corrupt_tree(id));
+        }
+        Ok(tree.into())
     }
 
     /// Makes the index's directories available to [`Self::read_tree`].

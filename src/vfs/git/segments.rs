@@ -1,6 +1,5 @@
 //! The first-parent history that has been read so far, as plain data.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use foldhash::HashMap;
@@ -34,7 +33,7 @@ pub(super) struct Segment {
 }
 
 /// The changes to the schemas and subdirectories of a directory, by name and newest first.
-pub(super) type DirectoryLog = BTreeMap<String, Vec<Change>>;
+pub(super) type DirectoryLog = HashMap<String, Vec<Change>>;
 
 #[derive(Debug)]
 pub(super) struct Change {

@@ -209,6 +209,12 @@ impl Snapshot {
         Ok(self.resolve(path)?.map(|resolved| resolved.entry.id))
     }
 
+    /// Like [`Self::object_id`], but returns `None` for a directory or a submodule.
+    pub(super) fn file_id(&self, path: &Path) -> Result<Option<Arc<str>>> {
+        let resolved = self.resolve(path)?;
+        Ok(resolved.and_then(|resolved| resolved.entry.id_if(EntryKind::File)))
+    }
+
     /// Resolves the symlinks in `path`. Returns `None` if it does not exist.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         self.real_path_with(path, SymlinkSource::Objects)

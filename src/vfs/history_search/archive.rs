@@ -15,7 +15,8 @@ use crate::model::{
 };
 use crate::shell::CommandLine;
 use crate::vfs::git::{
-    ChangedFile, CheckedRevision, CommitRange, Listing, LoggedCommit, Repository, Snapshot,
+    BranchTip, ChangedFile, CheckedRevision, CommitRange, Listing, LoggedCommit, Repository,
+    Snapshot,
 };
 
 /// The number of bytes that may be read for each [`ReadPurpose`]. Reaching it leaves a check undecided, so it must be
@@ -167,6 +168,13 @@ impl Archive {
         }
     }
 
+    /// Prepares [`Self::read_if_unseen`] for all `releases` at once.
+    pub fn prefetch(&self, releases: &[BranchTip], path: &str) {
+        let ids = releases.iter().map(|release| &*release.id).collect_vec();
+        // Reading the releases reports what is missing.
+        let _ = self.repository.load_path(&ids, path);
+    }
+
     /// Reads the file at `path` in a `release`, unless it is like the baseline's or like one that was read before. After a
     /// walk, that leaves the versions that only a release branch had.
     pub fn read_if_unseen(&mut self, release: &str, path: &str) -> Result<Option<ArchivedText>> {
@@ -193,8 +201,8 @@ impl Archive {
         if checked == self.base {
             return Ok(true);
         }
-        let own = self.repository.commits_between(&self.base, &checked)?;
-        Ok(!own.lines().contains(&release)
+        let own_commits = self.repository.commits_between(&self.base, &checked)?;
+        Ok(!own_commits.lines().contains(&release)
             && !self.repository.is_dated_ancestor(&checked, release)?)
     }
 

@@ -72,6 +72,33 @@ fn one_break_needs_few_commands() {
 }
 
 #[test]
+fn moves_and_hotfixes_need_no_commands_of_their_own() {
+    let record =
+        |fields: &str| format!("syntax = 'proto3'; message Rec {{ int32 a = 1; {fields} }}");
+    let scratch = branch(
+        &[("a.proto", &record("bool b = 2;"))],
+        &[("a.proto", &record(""))],
+    );
+    let mut path = "a.proto".to_owned();
+    for minor in 0..10 {
+        let moved = format!("{}/a.proto", "x".repeat(minor + 1));
+        scratch.git("repo", &["rm", "-q", &path]);
+        scratch.commit(&[(&moved, &record(""))]);
+        scratch.git("repo", &["tag", &format!("v1.{minor}.0")]);
+        scratch.commit(&[("notes.txt", &moved)]);
+        scratch.git("repo", &["tag", &format!("v1.{minor}.0-1")]);
+        path = moved;
+    }
+    scratch.git("repo", &["branch", "-f", "main"]);
+    scratch.commit(&[(&path, &record("string c = 2;"))]);
+
+    let (output, commands) = check(&scratch, &[], "", "");
+    output.exits_with(1, &["NUMBER_REUSED"]);
+    // A git before 2.36 refuses the first `cat-file`.
+    assert!(commands.len() <= 11, "{commands:#?}");
+}
+
+#[test]
 fn a_failing_command_never_hides_a_break() {
     let [old, new] = &["int32", "string"].map(record_source);
     let [old_avro, new_avro] = &["int", "string"].map(|field_type| format!(r#"{{"type": "record", "name": "R", "fields": [{{"name": "a", "type": "{field_type}"}}]}}"#));

@@ -99,6 +99,12 @@ pub(super) fn recognize_parsed(
     }
 }
 
+/// Whether an object with this key at its top can be recognized. One without such a key need not be parsed.
+pub fn is_telling_key(key: &str) -> bool {
+    ["$schema", "type"].contains(&key)
+        || TELLING_KEYWORDS.iter().any(|(keyword, _)| *keyword == key)
+}
+
 /// Whether a file is a schema, or a part of one that another could refer to, such as `{"type": "string"}`.
 pub fn may_be_part(origin: &Origin, bytes: &[u8]) -> bool {
     match recognize_parsed(origin, bytes, Recognition::Keywords) {

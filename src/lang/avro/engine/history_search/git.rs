@@ -187,6 +187,9 @@ impl<'a> Past<'a> {
                 by_path.entry(path).or_default().push(record);
             }
         }
+        for path in by_path.keys() {
+            archive.prefetch(releases, path);
+        }
         for ((path, records), release) in by_path.iter().cartesian_product(releases) {
             let text = archive.read_if_unseen(&release.id, path)?;
             let Some(schema) = text.as_ref().and_then(parse) else {

@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::past::{TypeDigests, type_digests};
 use super::texts::{TrackedType, link_texts, may_declare};
-use crate::compiler::FileHeader;
+use crate::compiler::{FileHeader, scan_file};
 use crate::lang::found::TypeAddress;
 use crate::model::{Result, extensions, with_slashes};
 use crate::vfs::{Archive, ArchivedText, CommitRange, LoggedCommit, ReadPurpose};
@@ -187,7 +187,10 @@ impl SearchedPackage {
             .filter(|parts| parts.clone().all(|part| may_declare(&text.bytes, part)))
             .flatten()
             .collect();
-        if likely_names.is_empty() || !self.parsed.insert(type_digests(&text.bytes, &likely_names))
+        if likely_names.is_empty()
+            || !self
+                .parsed
+                .insert(type_digests(&scan_file(&text.bytes), &likely_names))
         {
             return Vec::new();
         }

@@ -13,10 +13,10 @@ use itertools::Itertools;
 use super::moves::{self, MovedTypes, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
 use crate::compiler::schema::{Pool, Target};
-use crate::compiler::{scan_file, scan_type_names};
+use crate::compiler::{VersionScanner, scan_type_names};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::{Earlier, Occasion};
-use crate::model::{FullName, OldNew, Result};
+use crate::model::{FullName, OldNew, Result, ScannedFile};
 use crate::vfs::{
     Archive, ArchivedText, CommitRange, Followed, Originals, Presence, Repository, Trace,
 };
@@ -120,6 +120,8 @@ pub(super) type TypeDigests = Vec<(FullName, u64)>;
 struct Past {
     repository: Arc<Repository>,
     originals: Originals,
+    /// By path.
+    scanners: HashMap<Arc<str>, VersionScanner>,
     earlier: Vec<Earlier>,
     /// The occasion of all versions, unless they are before the baseline.
     occasion: Option<Occasion>,
@@ -177,6 +179,7 @@ impl Past {
         Self {
             repository: Arc::clone(archive.repository()),
             originals: Originals::new(|_, text| scan_type_names(text)),
+            scanners: HashMap::default(),
             earlier: Vec::new(),
             occasion,
             searched: HashMap::default(),
@@ -197,7 +200,8 @@ impl Past {
         let names: HashSet<_> = types()
             .flat_map(|tracked| tracked.place.name.split('.'))
             .collect();
-        let digests = Arc::new(type_digests(&text.bytes, &names));
+        let scanner = self.scanners.entry(Arc::clone(&text.path)).or_default();
+        let digests = Arc::new(type_digests(&scanner.scan(&text.bytes), &names));
         let mut searched = types()
             .map(|tracked| self.searched.get(&tracked.start))
             .dedup();
@@ -269,8 +273,7 @@ impl Past {
     }
 }
 
-pub(super) fn type_digests(text: &[u8], simple_names: &HashSet<&str>) -> TypeDigests {
-    let file = scan_file(text);
+pub(super) fn type_digests(file: &ScannedFile, simple_names: &HashSet<&str>) -> TypeDigests {
     let mut digests = TypeDigests::new();
     for scanned in &file.types {
         let mut used = scanned.uses.iter().map(|used| simple_name(&used.name));
