@@ -107,18 +107,22 @@ fn the_shared_history_has_the_logs_of_git() {
         let last = random.pick(commits);
         let range = CommitRange { last, excluded };
         let argument = excluded.into_iter().chain([&**last]).join("..");
+        // Given paths, git omits a merge whose first parent is excluded, even if it changes them.
         let by_git = |paths: &[&str]| {
-            let log = repository.log(&["--first-parent"], &argument, paths);
-            log.expect("a log")
+            let log = repository.log(&["--first-parent"], &argument, &[]);
+            let mut log = log.expect("a log");
+            log.retain_mut(|commit| {
+                commit.files.retain(|file| paths.contains(&&*file.path));
+                !commit.files.is_empty()
+            });
+            log
         };
 
         let schemas = PATHS
             .iter()
             .filter(|path| FILE_TYPES.is_schema(path.as_ref()));
-        let paths = schemas
-            .filter(|_| random.below(2) == 0)
-            .copied()
-            .collect_vec();
+        let others = schemas.filter(|_| random.below(2) == 0).copied();
+        let paths = others.chain(["a/b.proto"]).collect_vec();
         let ours = repository.log_in_range(range, &paths).expect("a log");
         assert_eq!(printed(&ours), printed(&by_git(&paths)), "{paths:?}");
 
