@@ -1,7 +1,7 @@
 //! The interface the pipeline uses to compare versions.
 
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -15,8 +15,8 @@ use crate::model::{
 };
 use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{
-    Archive, BranchTip, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository, Snapshot,
-    TrackedPath, TreePath,
+    Archive, BranchTip, Cache, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository,
+    Snapshot, TrackedPath, TreePath, cached,
 };
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
@@ -108,7 +108,6 @@ pub type SavedPast = HashMap<String, Vec<String>>;
 pub struct BranchLookup {
     pub start: FindStart,
     pub others: FindOthers,
-    /// Returns the last release of each line, which can be on a branch that is never merged.
     pub releases: FindReleases,
 }
 
@@ -234,9 +233,35 @@ impl EngineOptions {
 
     /// Returns the diverged branches that the change will be merged with. A saved baseline has none.
     pub fn other_branches(&self, archive: &Archive) -> Result<OtherBranches> {
-        match archive.baseline_commit() {
-            Some(base) => (self.branches.others)(archive.repository(), archive.checked(), &base),
-            None => Ok(OtherBranches::default()),
+        let Some(base) = archive.baseline_commit() else {
+            return Ok(OtherBranches::default());
+        };
+        let (repository, checked) = (archive.repository(), archive.checked());
+        let key = repository.git_dir.join(&*base).join(checked.name());
+        self.for_all_subjects(&key, || (self.branches.others)(repository, checked, &base))
+    }
+
+    /// Returns the last release of each line, which can be on a branch that is never merged.
+    pub fn last_releases(&self, archive: &Archive) -> Result<Arc<[BranchTip]>> {
+        let repository = archive.repository();
+        self.for_all_subjects(&repository.git_dir, || {
+            (self.branches.releases)(repository).map(Arc::from)
+        })
+    }
+
+    /// Each of hundreds of subjects would go through all refs again.
+    fn for_all_subjects<T: Clone + Send + 'static>(
+        &self,
+        key: &Path,
+        find: impl FnOnce() -> Result<T>,
+    ) -> Result<T> {
+        match self.trees.iter().flatten().next() {
+            Some(tree) => cached(
+                &tree.workspace().disk().at("").fact(Cache::default),
+                key,
+                find,
+            ),
+            None => find(),
         }
     }
 

@@ -29,7 +29,7 @@ mod engine;
 
 pub use engine::JsonSchemaEngine;
 pub use load::{
-    JsonSchemaSet, Recognition, RegisteredText, SchemaFiles, is_json_or_yaml, is_telling_key,
-    list_files, load_directory, load_file, load_registered, may_be_part, recognize,
+    JsonSchemaSet, Recognition, RegisteredText, SchemaFiles, is_json_or_yaml, list_files,
+    load_directory, load_file, load_registered, may_be_part, recognize,
 };
 pub use read::{Document, SchemaFile};

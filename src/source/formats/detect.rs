@@ -7,7 +7,7 @@ use itertools::chain;
 
 use crate::client::ALL_VERSIONS;
 use crate::lang::avro::{holds_avro, starts_like_idl};
-use crate::lang::json_schema::{Recognition, is_telling_key, recognize};
+use crate::lang::json_schema::{Recognition, recognize};
 use crate::lang::protobuf::{is_image, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
@@ -194,11 +194,9 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     let text = envelope::to_utf8(bytes);
     let mut evidence = JsonEvidence::Nothing;
     let mut has_dialect = false;
-    let mut has_keyword = false;
     let parsed = envelope::for_each_member(&text, |key, _| {
         evidence = evidence.max(JsonEvidence::of_key(key));
         has_dialect |= key == "$schema";
-        has_keyword |= is_telling_key(key);
     });
 
     if let Err(error) = parsed {
@@ -207,10 +205,7 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     // A schema can have keys of its own, such as `schemaType` or `data`, but then needs a `$schema` to tell it from a response.
     let may_be_schema =
         evidence < JsonEvidence::Response || (has_dialect && evidence < JsonEvidence::Avro);
-    if may_be_schema
-        && has_keyword
-        && recognize(input, bytes, Recognition::Keywords) > Recognition::No
-    {
+    if may_be_schema && recognize(input, bytes, Recognition::Keywords) > Recognition::No {
         return Ok(InputType::JsonSchema);
     }
     match evidence {

@@ -148,9 +148,20 @@ fn sources_behind_versions(
             .find(|version| file.starts_with(version))
     };
 
+    // Most imports lead far away, which saves reading the series for each of its versions.
+    let is_near = |file: &Path| {
+        let named = location
+            .ancestors()
+            .filter(|path| is_named_like_version(path));
+        named
+            .filter_map(Path::parent)
+            .any(|directory| file.starts_with(directory))
+    };
+
     let mut sources = Vec::new();
     for Resolution { file, choice, .. } in leading_out_of(&location, loaded.resolutions()) {
         if let (Some(file), Choice::Guessed(matches)) = (file, choice)
+            && is_near(&file)
             && version_of(&file).is_some_and(|version| !location.starts_with(version))
         {
             sources.extend(

@@ -15,7 +15,8 @@ use crate::vfs::{CheckedRevision, CommitRange, Environment, LoggedCommit, Reposi
 const COMMITS: usize = 300;
 
 /// `a` is a file or a directory, and `a.proto` sorts between the two.
-const PATHS: [&str; 9] = [
+const PATHS: [&str; 10] = [
+    "Shop.Proto/b.go",
     "a",
     "a.proto",
     "a/b.proto",
@@ -125,6 +126,14 @@ fn the_shared_history_has_the_logs_of_git() {
         let paths = others.chain(["a/b.proto"]).collect_vec();
         let ours = repository.log_in_range(range, &paths).expect("a log");
         assert_eq!(printed(&ours), printed(&by_git(&paths)), "{paths:?}");
+
+        // That is no file, although it is named like one.
+        let ours = repository.log_in_range(range, &["Shop.Proto"]);
+        let expected = repository.log(&["--first-parent"], &argument, &["Shop.Proto"]);
+        assert_eq!(
+            printed(&ours.expect("a log")),
+            printed(&expected.expect("a log"))
+        );
 
         let directories = [String::new(), "a".to_owned()];
         let ours = repository.log_of_directories(range, &directories, ".proto");

@@ -32,6 +32,7 @@ impl<'a> CheckedRevision<'a> {
 }
 
 /// The latest commit on a branch.
+#[derive(Clone)]
 pub struct BranchTip {
     /// The display name, such as `origin/main`.
     pub name: String,
@@ -39,7 +40,7 @@ pub struct BranchTip {
 }
 
 /// Diverged branches that the change will eventually be merged with.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct OtherBranches {
     /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,
@@ -105,12 +106,11 @@ impl Repository {
         if other == head {
             return Ok(Some(head.to_owned()));
         }
-        if merged.is_empty()
-            && let Some(older) = [[other, head], [head, other]]
-                .into_iter()
-                .find_map(|[older, newer]| self.is_shortly_before(older, newer).then_some(older))
-        {
-            return Ok(Some(older.to_owned()));
+        if merged.is_empty() && self.is_shortly_before(other, head) {
+            return Ok(Some(other.to_owned()));
+        }
+        if merged.is_empty() && self.is_shortly_before(head, other) {
+            return Ok(Some(head.to_owned()));
         }
         let mut args = vec!["merge-base", "--end-of-options", other, head];
         args.extend(merged.iter().map(String::as_str));

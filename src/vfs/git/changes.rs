@@ -113,9 +113,9 @@ impl Snapshot {
             snapshot.schemas_and_links()?;
         }
 
-        let mut args = Vec::from_iter(self.tree_id());
+        let mut args: Vec<&str> = Vec::from_iter(self.root_tree().map(AsRef::as_ref));
         if let Some(new) = new {
-            args.extend(new.tree_id());
+            args.extend(new.root_tree().map(AsRef::<str>::as_ref));
             // The index has no tree id. `--cached` makes it one side of the comparison.
             if self.is_index() || new.is_index() {
                 args.push("--cached");
@@ -137,10 +137,10 @@ impl Snapshot {
         new: Option<&Self>,
         suffixes: &BTreeSet<String>,
     ) -> Result<Vec<RenamedFile>> {
-        let Some(old_tree) = self.tree_id() else {
+        let Some(old_tree) = self.root_tree() else {
             return Ok(Vec::new());
         };
-        let new_tree_or_index = new.and_then(Self::tree_id).unwrap_or("--cached");
+        let new_tree_or_index = new.and_then(Self::root_tree).map_or("--cached", |id| id);
 
         let patterns = suffixes
             .iter()

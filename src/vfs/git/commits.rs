@@ -26,18 +26,16 @@ impl Repository {
         })
     }
 
-    /// Returns the root trees of those `ids` that are commits. The unknown ones are read in one batch.
-    pub(super) fn root_trees(&self, ids: &[&str]) -> Result<Vec<Arc<str>>> {
+    /// Returns the root tree of each of `ids`, if it is a commit. The unknown ones are read in one batch.
+    pub(super) fn root_trees(&self, ids: &[&str]) -> Result<Vec<Option<Arc<str>>>> {
         let is_missing = |id: &&&str| !lock(&self.commits).contains_key(**id);
         let missing: Vec<Arc<str>> = ids.iter().filter(is_missing).map(|&id| id.into()).collect();
         for (id, object) in missing.iter().zip(self.read_objects(&missing)) {
             let commit = Commit::parse(id, &object?).map(Arc::new);
             lock(&self.commits).insert(id.to_string(), commit);
         }
-        let commits = ids.iter().filter_map(|id| self.read_commit(id).transpose());
-        commits
-            .map(|commit| Ok(Arc::clone(&commit?.tree)))
-            .collect()
+        let tree = |id: &&str| Ok(self.read_commit(id)?.map(|commit| Arc::clone(&commit.tree)));
+        ids.iter().map(tree).collect()
     }
 
     /// Whether the object with this ID is a commit. A tag can also point to a tree or a blob.

@@ -11,9 +11,9 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::listing::{FILE_MODE_PREFIX, ListedFile, Listing, UNTRACKED};
-use super::objects::EntryKind;
 use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::{Snapshot, SymlinkSource};
+use super::trees::ListedFiles;
 use crate::model::{Result, with_slashes};
 use crate::parallel;
 use crate::vfs::cache::cached;
@@ -295,7 +295,7 @@ impl Snapshot {
         let repository = &self.repository;
         match self.root_tree() {
             Some(tree) => cached(&repository.listings, &**tree, || {
-                repository.list_tree(tree, |_, _| true)
+                repository.list_tree(tree, ListedFiles::All)
             }),
             None => repository.listing(LIST_INDEX),
         }
@@ -307,10 +307,12 @@ impl Snapshot {
         let Some(tree) = self.root_tree() else {
             return self.all_files();
         };
-        let types = self.repository.file_types;
-        let is_wanted =
-            |kind, path: &str| kind != EntryKind::File || types.is_schema(path.as_ref());
-        self.repository.list_tree(tree, is_wanted)
+        let list = || self.repository.list_tree(tree, ListedFiles::Schemas);
+        cached(
+            &self.repository.listings,
+            &format!("schemas of {tree}"),
+            list,
+        )
     }
 
     /// Whether a partial clone is expected to lack the contents of a file: the file is missing from the

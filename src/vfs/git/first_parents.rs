@@ -16,7 +16,7 @@ use super::processes::MAX_OUTPUT;
 use super::refs::{FULL_ID_LENGTH, is_commit_id};
 use super::repository::Repository;
 use super::segments::{Change, DirectoryLog, FirstParents, Segment};
-use crate::model::{OldNew, Result};
+use crate::model::{InputError, OldNew, Result};
 use crate::parallel::lock;
 
 /// The memory that one [`Change`] takes, roughly.
@@ -69,6 +69,18 @@ pub(super) enum Name<'a> {
     EndingWith(&'a str),
 }
 
+impl Name<'_> {
+    fn select<'l>(&self, log: &'l DirectoryLog) -> Vec<(&'l String, &'l Vec<Change>)> {
+        match *self {
+            Self::Exactly(name) => Vec::from_iter(log.get_key_value(name)),
+            Self::EndingWith(suffix) => log
+                .iter()
+                .filter(|(name, _)| name.ends_with(suffix))
+                .collect(),
+        }
+    }
+}
+
 /// A commit that changed a directory, and the directory's trees.
 type Step = (usize, OldNew<Option<Arc<str>>>);
 
@@ -85,6 +97,24 @@ impl Repository {
             Ok(())
         })?;
         Ok(log)
+    }
+
+    /// Whether one of the `wanted` names changed as a directory. `Shop.Proto/` is a usual name for a project.
+    pub(super) fn changes_directory(
+        &self,
+        range: CommitRange<'_>,
+        wanted: &[Wanted<'_>],
+    ) -> Result<bool> {
+        let mut is_found = false;
+        self.visit_segments(range, |segment, _| {
+            for Wanted { directory, name } in wanted {
+                let named = name.select(segment.directory(self, directory)?);
+                let mut changes = named.into_iter().flat_map(|(_, changes)| changes);
+                is_found |= changes.any(|change| change.trees().is_some());
+            }
+            Ok(())
+        })?;
+        Ok(is_found)
     }
 
     /// Returns the IDs of the first-parent commits in a `range`, newest first.
@@ -169,15 +199,7 @@ impl Segment {
         // Git lists the files of a commit in the order of their paths.
         let mut files: BTreeMap<usize, BTreeMap<String, ChangedFile>> = BTreeMap::new();
         for Wanted { directory, name } in wanted {
-            let log = self.directory(repository, directory)?;
-            let named = match *name {
-                Name::Exactly(name) => Vec::from_iter(log.get_key_value(name)),
-                Name::EndingWith(suffix) => {
-                    let named = log.iter().filter(|(name, _)| name.ends_with(suffix));
-                    named.collect()
-                }
-            };
-            for (name, changes) in named {
+            for (name, changes) in name.select(self.directory(repository, directory)?) {
                 let path = [directory, &**name].into_iter();
                 let path = path.filter(|part| !part.is_empty()).join("/");
                 for change in changes {
@@ -207,18 +229,26 @@ impl Segment {
         for ancestor in [""].into_iter().chain(below_root).chain([path]) {
             if !self.directories.contains_key(ancestor) {
                 let steps = self.steps(repository, ancestor)?;
-                let log = self.compare_versions(repository, &steps)?;
+                let log = self.compare_versions(repository, &steps);
                 self.directories.insert(ancestor.to_owned(), log);
             }
         }
-        Ok(&self.directories[path])
+        self.known_directory(path)
+    }
+
+    fn known_directory(&self, path: &str) -> Result<&DirectoryLog> {
+        self.directories[path].as_ref().map_err(InputError::clone)
     }
 
     /// Returns the commits that changed the directory at `path`. The log of its parent must be known.
     fn steps(&self, repository: &Repository, path: &str) -> Result<Vec<Step>> {
         if !path.is_empty() {
             let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
-            let changes = self.directories[parent].get(name).into_iter().flatten();
+            let changes = self
+                .known_directory(parent)?
+                .get(name)
+                .into_iter()
+                .flatten();
             let steps = changes.filter_map(|change| Some((change.commit, change.trees()?)));
             return Ok(steps.collect());
         }
@@ -245,9 +275,9 @@ impl Segment {
         let ids = [&newest.new].into_iter().chain(older).flatten();
         let ids = ids.cloned().collect_vec();
         let mut trees = repository.read_objects(&ids);
-        let mut read = |id: &Option<Arc<str>>| {
-            let tree = id.as_ref().and_then(|_| trees.next());
-            tree.unwrap_or(Ok(Vec::new()))
+        let mut read = |id: &Option<Arc<str>>| match id {
+            Some(id) => trees.next().ok_or_else(|| repository.corrupt_tree(id))?,
+            None => Ok(Vec::new()),
         };
 
         // Generated files can change in every commit, and nobody asks for them.

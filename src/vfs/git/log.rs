@@ -81,21 +81,23 @@ impl Repository {
         range: CommitRange<'_>,
         paths: &[&str],
     ) -> Result<Vec<LoggedCommit>> {
-        // Other paths can be directories, and the shared history does not keep other files.
-        let is_schema = |path: &&str| {
-            let is_normal = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
-            is_normal && self.file_types.is_schema(path.as_ref())
-        };
-        if paths.is_empty() || !paths.iter().all(is_schema) {
-            return self.log(&["--first-parent"], &range.argument(), paths);
+        let wanted = paths.iter().map(|path| self.as_schema(path));
+        match wanted.collect::<Option<Vec<_>>>() {
+            Some(wanted) if !wanted.is_empty() && !self.changes_directory(range, &wanted)? => {
+                self.log_of_schemas(range, &wanted)
+            }
+            // The shared history only keeps sources, because the other files can be many.
+            _ => self.log(&["--first-parent"], &range.argument(), paths),
         }
+    }
 
-        let wanted = paths.iter().map(|path| {
-            let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
-            let name = Name::Exactly(name);
-            Wanted { directory, name }
-        });
-        self.log_of_schemas(range, &wanted.collect_vec())
+    fn as_schema<'p>(&self, path: &'p str) -> Option<Wanted<'p>> {
+        let is_normal = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
+        let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
+        (is_normal && self.file_types.is_schema(path.as_ref())).then_some(Wanted {
+            directory,
+            name: Name::Exactly(name),
+        })
     }
 
     /// Whether a tag has the commit that added `path`, or a remote branch that is not named like the current one.

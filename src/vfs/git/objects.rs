@@ -119,10 +119,6 @@ impl<'t> RawEntry<'t> {
         EntryKind::from_mode(self.mode)
     }
 
-    pub(super) fn is_named(self, name: &str) -> bool {
-        self.name == name.as_bytes()
-    }
-
     pub(super) fn name(self) -> Cow<'t, str> {
         // Validating is much faster than the lossy conversion.
         str::from_utf8(self.name).map_or_else(|_| String::from_utf8_lossy(self.name), Cow::from)

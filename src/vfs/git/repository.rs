@@ -63,7 +63,9 @@ pub struct Repository {
     directories: Cache<Arc<str>, Arc<Directory>>,
     /// Tree objects by their IDs.
     pub(super) trees: Cache<Arc<str>, RawTree>,
-    /// By the ID of a commit's tree, or by the arguments of `git ls-files`.
+    /// With the size that a listing of each would have.
+    pub(super) trees_without_schemas: Cache<Arc<str>, u64>,
+    /// By what was listed: a commit's tree, its schemas, or the arguments of `git ls-files`.
     pub(super) listings: Cache<String, Listing>,
     /// By ID. `None` for other objects.
     pub(super) commits: Cache<String, Option<Arc<Commit>>>,
@@ -99,6 +101,7 @@ impl Repository {
             unfetched: OnceLock::new(),
             directories: Cache::default(),
             trees: Cache::default(),
+            trees_without_schemas: Cache::default(),
             listings: Cache::default(),
             commits: Cache::default(),
             first_parents: Cache::default(),

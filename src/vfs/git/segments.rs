@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::logged::LoggedCommit;
 use super::objects::{EntryKind, TreeEntry};
-use crate::model::OldNew;
+use crate::model::{OldNew, Result};
 
 /// What is known about the ranges that exclude the same commit. Branches share the commits before their fork, so each
 /// commit is in one [`Segment`].
@@ -27,8 +27,8 @@ pub(super) struct Place {
 pub(super) struct Segment {
     /// Newest first, and without files.
     pub(super) commits: Vec<LoggedCommit>,
-    /// By the path of the directory.
-    pub(super) directories: HashMap<String, DirectoryLog>,
+    /// By the path of the directory. In a clone without trees, each failure costs a process, so those are kept too.
+    pub(super) directories: HashMap<String, Result<DirectoryLog>>,
     pub(super) change_count: u64,
 }
 

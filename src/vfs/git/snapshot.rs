@@ -94,10 +94,6 @@ impl Snapshot {
         (!self.is_index()).then_some(&self.root)
     }
 
-    pub(super) fn tree_id(&self) -> Option<&str> {
-        self.root_tree().map(|id| &**id)
-    }
-
     pub fn origin(&self, path: &Path) -> Origin {
         let path = with_slashes(path);
         if self.is_index() {

@@ -8,18 +8,18 @@ use std::collections::hash_map::Entry;
 use std::mem;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::listing::Listing;
 use super::logged::ChangedFile;
-use super::objects::{EntryKind, RawEntry, RawTree, TreeEntry, differing_entries, raw_entries};
+use super::objects::{EntryKind, RawEntries, RawEntry, RawTree, differing_entries, raw_entries};
 use super::processes::MAX_OUTPUT;
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, OldNew, Result};
 use crate::parallel::lock;
 
-/// The maximum total length of the paths visited when comparing two commits. A malicious tree can
+/// The maximum total length of the paths that differ between two commits. A malicious tree can
 /// contain billions of files.
 const MAX_PATH_BYTES: usize = 16 << 20;
 
@@ -28,46 +28,86 @@ const LIST_OF_FILES: &str = "the list of a commit's files";
 /// The length of a record without its path: `100644 blob 8ab686e…<TAB>`.
 const RECORD_BYTES: u64 = 54;
 
+/// Which files a listing has, besides all symlinks and submodules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ListedFiles {
+    All,
+    Schemas,
+}
+
+/// A directory on the way to the entry that is being listed, and the state of the listing where it starts.
+struct OpenDirectory<'t> {
+    id: Arc<str>,
+    entries: RawEntries<'t>,
+    path_length: usize,
+    text_length: usize,
+    visited_bytes: u64,
+}
+
 impl Repository {
-    /// Lists the files, symlinks and submodules below `root` that are wanted, like `git ls-tree -r -z`.
+    /// Lists what is below `root`, like `git ls-tree -r -z`.
     ///
-    /// A few repeatedly nested trees can expand to billions of files, so this fails at [`MAX_OUTPUT`], and counts what
-    /// is not wanted too.
-    pub(super) fn list_tree(
-        &self,
-        root: &Arc<str>,
-        is_wanted: impl Fn(EntryKind, &str) -> bool,
-    ) -> Result<Listing> {
-        let trees = self.trees_below(root)?;
-        let entries_of = |id: &str| raw_entries(trees.get(id).map_or(&[], |tree| tree), id);
-        // The directories that lead to the current entry, each with the length of its path.
-        let mut open = vec![(entries_of(root), 0)];
+    /// A few repeatedly nested trees can expand to billions of files, so this fails at [`MAX_OUTPUT`], and counts the
+    /// files that it leaves out too.
+    pub(super) fn list_tree(&self, root: &Arc<str>, files: ListedFiles) -> Result<Listing> {
+        // Most of a repository has no schemas, and is the same in the next commit.
+        let mut without_schemas = lock(&self.trees_without_schemas);
+        let skipped = match files {
+            ListedFiles::All => &mut HashMap::default(),
+            ListedFiles::Schemas => &mut *without_schemas,
+        };
+        let trees = self.trees_below(root, |id| skipped.contains_key(id))?;
+        let open_directory = |id: Arc<str>, path: &str, text: &str, visited_bytes| OpenDirectory {
+            entries: raw_entries(trees.get(&id).map_or(&[], |tree| tree), &id),
+            id,
+            path_length: path.len(),
+            text_length: text.len(),
+            visited_bytes,
+        };
+
+        let mut open = vec![open_directory(Arc::clone(root), "", "", 0)];
         let (mut text, mut path) = (String::new(), String::new());
         let mut visited_bytes = 0;
-        while let Some((entries, length)) = open.last_mut() {
-            let Some(entry) = entries.next() else {
-                open.pop();
-                continue;
-            };
-            path.truncate(*length);
-            path += &entry.name();
-
-            visited_bytes += RECORD_BYTES + path.len() as u64;
+        while let Some(directory) = open.last_mut() {
             if visited_bytes > MAX_OUTPUT {
                 return Err(self.too_large(LIST_OF_FILES));
             }
-            if entry.kind() == EntryKind::Directory {
-                path.push('/');
-                open.push((entries_of(&entry.id()), path.len()));
-            } else if is_wanted(entry.kind(), &path) {
-                text.extend([listed_mode(entry), &entry.id(), "\t", &path, "\0"]);
+            let Some(entry) = directory.entries.next() else {
+                if text.len() == directory.text_length {
+                    let size = visited_bytes - directory.visited_bytes;
+                    skipped.insert(Arc::clone(&directory.id), size);
+                }
+                open.pop();
+                continue;
+            };
+            path.truncate(directory.path_length);
+            path += &entry.name();
+            visited_bytes += RECORD_BYTES + path.len() as u64;
+
+            match entry.kind() {
+                EntryKind::Directory => {
+                    let id = entry.id();
+                    path.push('/');
+                    match skipped.get(&id) {
+                        Some(size) => visited_bytes += size,
+                        None => open.push(open_directory(id, &path, &text, visited_bytes)),
+                    }
+                }
+                EntryKind::File
+                    if files == ListedFiles::Schemas
+                        && !self.file_types.is_schema(path.as_ref()) => {}
+                _ => text.extend([listed_mode(entry), &entry.id(), "\t", &path, "\0"]),
             }
         }
         Ok(Listing::new(text.into()))
     }
 
-    /// Reads the trees at and below `root`. All trees of one depth make one batch.
-    fn trees_below(&self, root: &Arc<str>) -> Result<HashMap<Arc<str>, RawTree>> {
+    /// Reads the trees at and below `root`, without the skipped subdirectories. All trees of one depth make one batch.
+    fn trees_below(
+        &self,
+        root: &Arc<str>,
+        is_skipped: impl Fn(&str) -> bool,
+    ) -> Result<HashMap<Arc<str>, RawTree>> {
         let mut trees = HashMap::default();
         let mut bytes = 0;
         let mut level = vec![Arc::clone(root)];
@@ -84,7 +124,7 @@ impl Repository {
                 }
                 let directories =
                     raw_entries(tree, &id).filter(|entry| entry.kind() == EntryKind::Directory);
-                level.extend(directories.map(RawEntry::id));
+                level.extend(directories.map(RawEntry::id).filter(|id| !is_skipped(id)));
             }
         }
         Ok(trees)
@@ -115,37 +155,56 @@ impl Repository {
         tree.unwrap_or_default()
     }
 
-    /// Reads the directories that lead to `path` in all of the `commits`, which is faster than looking it up in one after
-    /// the other.
-    pub fn load_path(&self, commits: &[&str], path: &str) -> Result<()> {
-        let mut level = self.root_trees(commits)?;
-        for name in path.split('/') {
-            level.sort_unstable();
-            level.dedup();
-            self.load_trees(&level)?;
-            let subdirectory = |id: &Arc<str>| {
-                let tree = self.loaded_tree(Some(id));
-                let entry = raw_entries(&tree, id).find(|entry| entry.is_named(name))?;
-                TreeEntry::from(entry).id_if(EntryKind::Directory)
-            };
-            level = level.iter().filter_map(subdirectory).collect();
+    /// Returns the indices of the first of the `commits` with each content of the file at `path`, or all of them if a symlink
+    /// is in the way.
+    ///
+    /// Hundreds of releases have a few versions of one module, so most drop out after a directory or two.
+    pub fn distinct_at(&self, commits: &[&str], path: &str) -> Result<Vec<usize>> {
+        let roots = self.root_trees(commits)?.into_iter().enumerate();
+        let roots = roots.filter_map(|(index, tree)| Some((index, tree?)));
+        let mut level = roots.collect_vec();
+        let mut names = path.split('/').peekable();
+        while let Some(name) = names.next() {
+            self.load_trees(&level.iter().map(|(_, id)| Arc::clone(id)).collect_vec())?;
+            let kind = names
+                .peek()
+                .map_or(EntryKind::File, |_| EntryKind::Directory);
+
+            let mut seen = HashSet::default();
+            for (index, id) in mem::take(&mut level) {
+                let directory = self.read_tree(&id, || self.origin())?;
+                let Some(entry) = directory.get(name) else {
+                    continue;
+                };
+                if entry.kind == EntryKind::Symlink {
+                    return Ok((0..commits.len()).collect());
+                }
+                if entry.kind == kind && seen.insert(Arc::clone(&entry.id)) {
+                    level.push((index, Arc::clone(&entry.id)));
+                }
+            }
         }
-        Ok(())
+        Ok(level.into_iter().map(|(index, _)| index).collect())
     }
 
     /// Returns the regular files that differ between two commit IDs. Symlinks and submodules count as
     /// absent.
     ///
-    /// The result is silently truncated once the visited paths exceed [`MAX_PATH_BYTES`].
+    /// The result is silently truncated once the differing paths exceed [`MAX_PATH_BYTES`], or the compared trees
+    /// [`MAX_OUTPUT`].
     pub fn files_changed_between(&self, commits: OldNew<&str>) -> Result<Vec<ChangedFile>> {
         let roots = [self.tree_of(commits.old)?, self.tree_of(commits.new)?];
         self.load_trees(&roots)?;
         let mut pending = vec![(String::new(), OldNew::from(roots).map(Some))];
         let mut changed = Vec::new();
-        let mut path_bytes = 0;
+        let (mut path_bytes, mut tree_bytes) = (0, 0);
 
         while let Some((prefix, ids)) = pending.pop() {
             let trees = ids.as_ref().map(|id| self.loaded_tree(id.as_ref()));
+            tree_bytes += (trees.old.len() + trees.new.len()) as u64;
+            if tree_bytes > MAX_OUTPUT {
+                break;
+            }
             let any_id = ids.new.or(ids.old).unwrap_or_default();
             let differing = differing_entries(trees.as_ref().map(|tree| &**tree), &any_id);
             let mut differing = differing.ok_or_else(|| self.corrupt_tree(&any_id))?;

@@ -168,11 +168,18 @@ impl Archive {
         }
     }
 
-    /// Prepares [`Self::read_if_unseen`] for all `releases` at once.
-    pub fn prefetch(&self, releases: &[BranchTip], path: &str) {
+    /// Leaves out the `releases` that lack the file at `path`, or have the same as one before them.
+    pub fn distinct_releases<'r>(
+        &self,
+        releases: &'r [BranchTip],
+        path: &str,
+    ) -> Vec<&'r BranchTip> {
         let ids = releases.iter().map(|release| &*release.id).collect_vec();
-        // Reading the releases reports what is missing.
-        let _ = self.repository.load_path(&ids, path);
+        match self.repository.distinct_at(&ids, path) {
+            Ok(indices) => indices.into_iter().map(|index| &releases[index]).collect(),
+            // Reading them one by one reports what the clone lacks, and still finds the others.
+            Err(_) => releases.iter().collect(),
+        }
     }
 
     /// Reads the file at `path` in a `release`, unless it is like the baseline's or like one that was read before. After a

@@ -287,6 +287,47 @@ fn trees_that_contain_each_other_billions_of_times() {
 
 #[test]
 #[ignore = "slow: run `.ci/run large`"]
+fn a_large_tree_that_an_old_commit_changes_on_a_million_paths() {
+    let scratch = Scratch::with_repository();
+    scratch.commit(&[("o.proto", SMALL)]);
+    let empty = object(&scratch, b"");
+    let commit = |schema: &str, last: &[u8], parents: &[&str]| {
+        let mut entries: Vec<_> = (0..100_000)
+            .map(|index| format!("100644 blob {empty}\tf{index}\n"))
+            .collect();
+        entries.push(format!("100644 blob {}\tz\n", object(&scratch, last)));
+        let mut tree = store(&scratch, &["mktree"], entries.concat().as_bytes());
+        for _ in 0..20 {
+            let entries = format!("040000 tree {tree}\ta\n040000 tree {tree}\tb\n");
+            tree = store(&scratch, &["mktree"], entries.as_bytes());
+        }
+        let schema = object(&scratch, schema.as_bytes());
+        let entries = format!("100644 blob {schema}\to.proto\n040000 tree {tree}\tz\n");
+        let root = store(&scratch, &["mktree"], entries.as_bytes());
+        scratch.git(
+            "repo",
+            &[&["commit-tree", "-m", "large", &root], parents].concat(),
+        )
+    };
+
+    // The second commit adds the message, so the search looks for a move in it.
+    let order = |fields: &str| format!("syntax = 'proto3'; message Order {{ {fields} }}");
+    let first = commit("syntax = 'proto3';", b"1", &[]);
+    let second = commit(&order(""), b"2", &["-p", &first]);
+    scratch.commit(&[("o.proto", &order(""))]);
+    let last = scratch.git(
+        "repo",
+        &["commit-tree", "-m", "small", "-p", &second, "HEAD:"],
+    );
+    scratch.git("repo", &["reset", "-q", &last]);
+    scratch.write("repo/o.proto", &order("int32 id = 1;"));
+    scratch
+        .run_safely(&["check", "repo", "--against", "git:HEAD"])
+        .exits_with(3, &["limit"]);
+}
+
+#[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn the_scanner_keeps_no_empty_statements() {
     let scratch = Scratch::with_repository();
     let semicolons = ";".repeat(20_000_000);

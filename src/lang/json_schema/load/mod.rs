@@ -1,5 +1,6 @@
 //! Loads JSON Schemas into a [`JsonSchemaSet`].
 
+mod top_level;
 mod recognize;
 mod files;
 mod parts;
@@ -13,7 +14,7 @@ use std::sync::Arc;
 pub use directory::SchemaFiles;
 use files::{VersionFiles, absolute};
 pub use files::{is_json_or_yaml, list_files};
-pub use recognize::{Recognition, is_telling_key, may_be_part, recognize};
+pub use recognize::{Recognition, may_be_part, recognize};
 pub use registered::{RegisteredText, load_registered};
 pub use set::JsonSchemaSet;
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use memchr::memmem;
 
+use super::top_level::{self, TopKey};
 use crate::lang::json_schema::model::{Kind, Kinds, Member, Value};
 use crate::lang::json_schema::read::{SPECIFICATION, SchemaFile};
 use crate::lang::loader::FileOptions;
@@ -87,7 +88,7 @@ pub(super) fn recognize_parsed(
     // JSON can escape a slash.
     let names_draft = has("$schema") && has(SPECIFICATION.trim_end_matches('/'));
     let has_keyword = || has("type") || TELLING_KEYWORDS.iter().any(|(keyword, _)| has(keyword));
-    if !names_draft && (least == Recognition::Draft || !has_keyword()) {
+    if !names_draft && (least == Recognition::Draft || !has_keyword() || is_plainly_data(bytes)) {
         return (Recognition::No, None);
     }
     let has_properties = || has("\nproperties:") || (has("\"properties\"") && has("\"object\""));
@@ -99,10 +100,15 @@ pub(super) fn recognize_parsed(
     }
 }
 
-/// Whether an object with this key at its top can be recognized. One without such a key need not be parsed.
-pub fn is_telling_key(key: &str) -> bool {
-    ["$schema", "type"].contains(&key)
-        || TELLING_KEYWORDS.iter().any(|(keyword, _)| *keyword == key)
+/// Whether the top level shows that a file is neither a schema nor [a collection of them](has_only_schemas). Generated API
+/// descriptions and manifests have megabytes, and change with most Protobuf files.
+fn is_plainly_data(bytes: &[u8]) -> bool {
+    let keys = top_level::keys(bytes).unwrap_or_default();
+    let has = |name: &str| keys.iter().any(|key| key.name == name);
+    let is_api = API_KEYS.into_iter().any(has);
+    let has_keyword = TELLING_KEYWORDS.iter().any(|(keyword, _)| has(keyword));
+    let is_no_schema = |key: &TopKey| key.has_scalar && !COMMON_KEYWORDS.contains(&&*key.name);
+    !has("type") && (is_api || !has_keyword) && keys.iter().any(is_no_schema)
 }
 
 /// Whether a file is a schema, or a part of one that another could refer to, such as `{"type": "string"}`.

@@ -187,10 +187,11 @@ impl<'a> Past<'a> {
                 by_path.entry(path).or_default().push(record);
             }
         }
-        for path in by_path.keys() {
-            archive.prefetch(releases, path);
-        }
-        for ((path, records), release) in by_path.iter().cartesian_product(releases) {
+        let versions = by_path.iter().flat_map(|(path, records)| {
+            let distinct = archive.distinct_releases(releases, path).into_iter();
+            distinct.map(move |release| (path, records, release))
+        });
+        for (path, records, release) in versions.collect_vec() {
             let text = archive.read_if_unseen(&release.id, path)?;
             let Some(schema) = text.as_ref().and_then(parse) else {
                 continue;

@@ -96,7 +96,7 @@ fn search_git(
     let options = &engine.options;
     let mut missing = None;
     if let Some(archive) = options.archive(indices)? {
-        let releases = (options.branches.releases)(archive.repository())?;
+        let releases = options.last_releases(&archive)?;
         let saved = |paths: &[&str]| options.saved_past(indices.old, paths);
         missing = git::search(archive, &releases, saved, records.to_vec(), reused)?;
     }

@@ -121,7 +121,7 @@ impl Search<'_, '_> {
                 result.earlier.extend(on_branch);
             }
             let before = past::before_baseline(&mut archive, &tracked)?;
-            let releases = (self.options.branches.releases)(archive.repository())?;
+            let releases = self.options.last_releases(&archive)?;
             let is_relevant = |version: &Earlier| {
                 any_added(slice::from_ref(version), self.diff, |members, added| {
                     is_taken(members, added.number) || members.named(added.name).is_some()

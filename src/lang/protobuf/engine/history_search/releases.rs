@@ -30,8 +30,7 @@ pub(super) fn search(
 
     let mut earlier = Vec::new();
     for in_file in places.chunk_by(|one, other| one.place.file == other.place.file) {
-        archive.prefetch(releases, &in_file[0].place.file);
-        for release in releases {
+        for release in archive.distinct_releases(releases, &in_file[0].place.file) {
             let Some(text) = archive.read_if_unseen(&release.id, &in_file[0].place.file)? else {
                 continue;
             };
