@@ -6,7 +6,8 @@
     python3 benches/json_schema.py [--program PATH] [REPOSITORY DIRECTORY]
 
 With a clone, such as that of getsentry/sentry-kafka-schemas and its directory `schemas`, both programs get the last edits
-to the `.json` files there. Inputs are written to benches/out/. Needs Python 3.9 or later.
+to the `.json` files there. Inputs are written to a temporary directory, because inside a repository,
+a check also asks git whether the branch edits its baseline. Needs Python 3.9 or later.
 """
 
 import argparse
@@ -14,10 +15,11 @@ import json
 import os
 import statistics
 import subprocess
+import tempfile
+from pathlib import Path
 
 import measure
 
-OUT = measure.OUT / "json-schema"
 SIZES = [1_000, 10_000]
 PAIRS = 100
 RUNS = 5
@@ -33,7 +35,7 @@ def cpu_milliseconds(command, exits):
     """Returns the least CPU time of several runs, or None if the program fails."""
     times = []
     for _ in range(RUNS):
-        process = subprocess.Popen(command, cwd=OUT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=measure.environment())
+        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=measure.environment())
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
         if process.returncode not in exits:
@@ -53,7 +55,7 @@ def growth(program):
             old = {f"p{index}": {"type": "string", "maxLength": 1 + index % 50} for index in range(size)}
             new = {name: schema | edit(index) for index, (name, schema) in enumerate(old.items())} | {"added": {"type": "integer"}}
             for name, properties in (("old.json", old), ("new.json", new)):
-                (OUT / name).write_text(json.dumps({"type": "object", "properties": properties}, indent=2))
+                Path(name).write_text(json.dumps({"type": "object", "properties": properties}, indent=2))
             times.append(check(program))
         sizes = ", ".join(f"{time:.1f} ms for {size:,} properties" for size, time in zip(SIZES, times))
         print(f"{title}: {sizes}, {times[1] / times[0]:.1f} times as long")
@@ -67,7 +69,7 @@ def comparison(program, repository, directory):
     times = []
     for line in [line for line in log.splitlines() if line.startswith(":")][:PAIRS]:
         for name, blob in zip(("old.json", "new.json"), line.split()[2:4]):
-            (OUT / name).write_bytes(git("cat-file", "blob", blob))
+            Path(name).write_bytes(git("cat-file", "blob", blob))
         pair = (check(program), cpu_milliseconds(["json-schema-diff", "old.json", "new.json"], (0,)))
         if None not in pair:
             times.append(pair)
@@ -80,10 +82,13 @@ def main():
     parser.add_argument("--program", type=os.path.abspath, default=measure.PROTOWARD)
     parser.add_argument("clone", nargs="*", metavar="REPOSITORY DIRECTORY")
     arguments = parser.parse_args()
-    OUT.mkdir(parents=True, exist_ok=True)
-    growth(arguments.program)
-    if arguments.clone:
-        comparison(arguments.program, *arguments.clone)
+    clone = arguments.clone and [os.path.abspath(arguments.clone[0]), arguments.clone[1]]
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        growth(arguments.program)
+        if clone:
+            comparison(arguments.program, *clone)
+        os.chdir(measure.HERE)
 
 
 if __name__ == "__main__":

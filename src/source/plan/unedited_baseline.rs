@@ -38,6 +38,10 @@ pub(super) fn plan(
     let Some(start) = first.branch_start_if_known()? else {
         return Ok(None);
     };
+    // A scratch copy such as `old.json` has no earlier state, which saves the diff of the whole repository.
+    if baselines.len() == 1 && !is_named_like_version(&first.path) && start.lacks(&first.path) {
+        return Ok(None);
+    }
     let diff = first.diff_since(&start)?;
     if diff.files.all().next().is_none() {
         return Ok(None);

@@ -134,6 +134,18 @@ impl Repositories {
     /// Runs git to find the repository containing `directory`.
     fn discover(&self, directory: &Path) -> Result<Repository> {
         let directory = self.skip_embedded_repositories(canonical(directory))?;
+        // Starting git takes longer than comparing two small files. A bare repository has a `HEAD`.
+        let has_marker = |above: &Path| {
+            [".git", "HEAD"]
+                .iter()
+                .any(|name| above.join(name).symlink_metadata().is_ok())
+        };
+        if directory.is_absolute()
+            && !self.has_explicit_work_tree()
+            && !directory.ancestors().any(has_marker)
+        {
+            return Err(no_repository(&directory));
+        }
         let reply = self.commands.run(self.discovery_command(&directory))?;
 
         // In a bare repository, `--show-toplevel` fails, but only after the git directory is
@@ -229,6 +241,12 @@ impl Repositories {
     }
 }
 
+fn no_repository(directory: &Path) -> InputError {
+    let message = "nothing to compare with: this is not a git repository";
+    let help = "pass `--against OLD`; in a directory of numbered versions, run `protoward check .`";
+    InputError::new(ErrorKind::NoRepository, &origin_of(directory), message).help(help)
+}
+
 fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
     let reason = failure_reason(reply);
 
@@ -242,14 +260,7 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
 
     let origin = origin_of(directory);
     if reason.starts_with("not a git repository") && repository_top(directory).is_none() {
-        return InputError::new(
-            kind,
-            &origin,
-            "nothing to compare with: this is not a git repository",
-        )
-        .help(
-            "pass `--against OLD`; in a directory of numbered versions, run `protoward check .`",
-        );
+        return no_repository(directory);
     }
     let help = if belongs_to_other_user {
         let top = repository_top(directory).unwrap_or_else(|| directory.to_owned());
