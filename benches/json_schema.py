@@ -13,6 +13,7 @@ a check also asks git whether the branch edits its baseline. Needs Python 3.9 or
 import argparse
 import json
 import os
+import resource
 import statistics
 import subprocess
 import tempfile
@@ -23,6 +24,8 @@ import measure
 SIZES = [1_000, 10_000]
 PAIRS = 100
 RUNS = 5
+# json-schema-diff needs minutes for some pairs. Those are left out, like the pairs that a program refuses.
+MAX_CPU_SECONDS = 5
 # What changes in the property with this index.
 EDITS = {
     "one property is added": lambda index: {},
@@ -31,11 +34,17 @@ EDITS = {
 }
 
 
+def limit_cpu_time() -> None:
+    resource.setrlimit(resource.RLIMIT_CPU, (MAX_CPU_SECONDS, MAX_CPU_SECONDS))
+
+
 def cpu_milliseconds(command, exits):
     """Returns the least CPU time of several runs, or None if the program fails."""
     times = []
     for _ in range(RUNS):
-        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=measure.environment())
+        process = subprocess.Popen(
+            command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=measure.environment(), preexec_fn=limit_cpu_time
+        )
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
         if process.returncode not in exits:
