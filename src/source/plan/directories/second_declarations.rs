@@ -22,7 +22,7 @@ use crate::model::{FileViolation, Result, is_archived, is_named_like_copy};
 use crate::source::context::LoadContext;
 use crate::source::plan::git::moves::is_saved_from;
 use crate::source::plan::inventory::layout::{
-    DeclaredTypes, VersionName, is_named_like_version, unversioned,
+    DeclaredTypes, VersionName, is_named_like_version, unversioned, unversioned_with_suffixes,
 };
 use crate::source::plan::inventory::{
     ChangedSchema, DeclarationIndex, Inventory, SchemaKind, SchemaRole, role_by_name,
@@ -220,7 +220,7 @@ impl NewFile<'_> {
         let mut titled = declarations.titled_like(path)?;
         titled.retain(|old| {
             if is_schema(old) {
-                return unversioned(old) == self.file.words;
+                return self.has_words(&unversioned(old));
             }
             // A set also has the imports of a source file, which would all seem removed.
             let file = self.scope.diff.roots.old.join(old);
@@ -252,10 +252,15 @@ impl NewFile<'_> {
     /// Whether this is `v2/order.avsc` after `order.avsc`, with another package that does not make it a separate API. Only the
     /// same path suggests that, because any two packages can have a `types.proto` with an `Error`.
     fn renames_package_of(&self, old: &Declarer) -> bool {
-        old.words == self.file.words
+        self.has_words(&old.words)
             && old.versions.len() < self.file.versions.len()
             && old.types.shares_simple_name(&self.file.types)
             && !self.is_other_api(old)
+    }
+
+    /// Whether this file's path has these `words`, apart from its versions.
+    fn has_words(&self, words: &str) -> bool {
+        words == self.file.words || words == unversioned_with_suffixes(&self.file.path)
     }
 
     /// Whether a package that the `old` file lacks has a version of this file's path, as `shop.v2` does in `v2/`.
@@ -270,7 +275,9 @@ impl NewFile<'_> {
 impl NewFile<'_> {
     fn to_compare(&self, others: Declarers) -> Result<Vec<Candidate>> {
         let new = &self.file;
-        let has_title = |old: &Rc<Declarer>| old.title == new.title && !self.is_other_api(old);
+        let has_title = |old: &Rc<Declarer>| {
+            (old.title == new.title && !self.is_other_api(old)) || self.renames_package_of(old)
+        };
         let is_copy = |old: &Rc<Declarer>| old.versions == new.versions && old.words != new.words;
         let (titled, mut others): (Vec<_>, Vec<_>) = others.into_iter().partition(has_title);
         let (copies, earlier): (Vec<_>, Vec<_>) = titled.into_iter().partition(is_copy);

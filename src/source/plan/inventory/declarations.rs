@@ -8,6 +8,7 @@ use itertools::Itertools;
 
 use super::layout::{
     DeclaredTypes, TypeName, is_named_like_version, possible_versions, schemas_below, unversioned,
+    unversioned_with_suffixes,
 };
 use crate::lang::is_schema;
 use crate::model::{Result, file_name};
@@ -65,9 +66,12 @@ impl<'a> DeclarationIndex<'a> {
             let titled = files.into_iter().map(|file| (title_of(&file), file));
             Ok(Arc::new(titled.into_group_map().into_iter().collect()))
         })?;
-        let files = by_title.get(&title_of(file)).into_iter().flatten();
+        let long_title = file_name(&unversioned_with_suffixes(file)).to_owned();
+        let titles = [title_of(file), long_title].into_iter().dedup();
         let count = Some(count_versions(file));
-        Ok(files.take_while(|old| rank(old) < count).cloned().collect())
+        let files = titles.filter_map(|title| by_title.get(&title));
+        let earlier = files.flat_map(|files| files.iter().take_while(|old| rank(old) < count));
+        Ok(earlier.cloned().collect())
     }
 
     fn scan(&self) -> Result<FilesBy<TypeName>> {

@@ -28,7 +28,7 @@ pub use series::{
     NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories, is_within,
     naming_error, possible_versions,
 };
-pub use version_name::{VersionName, unversioned};
+pub use version_name::{VersionName, unversioned, unversioned_with_suffixes};
 
 /// Whether the last part of `path` has a version number, as `v2` and `order-1.4.proto` do.
 pub fn is_named_like_version(path: &Path) -> bool {

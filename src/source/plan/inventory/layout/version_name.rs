@@ -104,6 +104,15 @@ impl VersionName {
 /// Returns the words of a path without its versions and their descriptions, which all versions of a schema have in common:
 /// `order` for `Order.avsc`, `order_v2_add_note.avsc`, `v2/order.avsc` and `order/latest.avsc`.
 pub fn unversioned(path: &Path) -> String {
+    words_of_path(path, |_| String::new())
+}
+
+/// Like [`unversioned`], if the words after a version are no description: `order-v3-value` can succeed `order-value`.
+pub fn unversioned_with_suffixes(path: &Path) -> String {
+    words_of_path(path, |suffix| words(suffix).concat())
+}
+
+fn words_of_path(path: &Path, of_suffix: impl Fn(&str) -> String) -> String {
     let names = path
         .iter()
         .map(Path::new)
@@ -111,7 +120,7 @@ pub fn unversioned(path: &Path) -> String {
             Some(version) if version.prefix.is_empty() && !is_release_stage(&version.suffix) => {
                 words(&version.suffix).concat()
             }
-            Some(version) => version.family().concat(),
+            Some(version) => version.family().concat() + &of_suffix(&version.suffix),
             None => {
                 let mut words = words(stem(name).unwrap_or_default());
                 words.pop_if(|last| LATEST.contains(&last.as_str()));
