@@ -18,7 +18,7 @@ use crate::vfs::{FileChange, FileTree, Snapshot, TreeDiff};
 /// How many earlier versions of a file are tried.
 const MAX_ATTEMPTS: usize = 50;
 
-/// How many broken files are replaced. Each costs a `git log`, and the others leave the check undecided.
+/// How many broken files are replaced. Each costs a search of its history, and the others leave the check undecided.
 const MAX_FILES: usize = 100;
 
 /// Returns `job` with such a baseline, or `None` if its loaded `history` shows that no changed file was broken.

@@ -130,38 +130,13 @@ fn sources_behind_versions(
     loaded: &LoadedVersion,
 ) -> Vec<PathBuf> {
     let location = place.location();
-    // A series that cannot be listed is reported by the planner, if the check needs it.
-    let versions = LazyCell::new(|| {
-        let tracked = place.tree.track(&place.path).ok().flatten()?;
-        let files = [&*tracked.path].into_iter();
-        let around = Series::around(context, &tracked.top(), files, |_| Some(Intent::Discovered));
-        let entries = around
-            .into_iter()
-            .flatten()
-            .flat_map(|(_, series)| series.entries);
-        Some(entries.map(|entry| entry.place.location()).collect_vec())
-    });
-    let version_of = |file: &Path| {
-        versions
-            .iter()
-            .flatten()
-            .find(|version| file.starts_with(version))
-    };
-
-    // Most imports lead far away, which saves reading the series for each of its versions.
-    let is_near = |file: &Path| {
-        let named = location
-            .ancestors()
-            .filter(|path| is_named_like_version(path));
-        named
-            .filter_map(Path::parent)
-            .any(|directory| file.starts_with(directory))
-    };
+    let versions = LazyCell::new(|| versions_around(context, place).unwrap_or_default());
+    let version_of = |file: &Path| versions.iter().find(|version| file.starts_with(version));
 
     let mut sources = Vec::new();
     for Resolution { file, choice, .. } in leading_out_of(&location, loaded.resolutions()) {
         if let (Some(file), Choice::Guessed(matches)) = (file, choice)
-            && is_near(&file)
+            && may_be_in_other_version(&file, &location)
             && version_of(&file).is_some_and(|version| !location.starts_with(version))
         {
             sources.extend(
@@ -175,6 +150,29 @@ fn sources_behind_versions(
     sources.retain(|file| !is_for_tests(relative_to_here(file)));
     sources.sort_by_key(|file| (Reverse(shared_parts(file, &location)), file.iter().count()));
     sources
+}
+
+/// Returns the locations of all versions in the series that `place` is in. One that cannot be listed is reported by the
+/// planner, if the check needs it.
+fn versions_around(context: &LoadContext<'_>, place: &TreePath) -> Option<Vec<PathBuf>> {
+    let tracked = place.tree.track(&place.path).ok().flatten()?;
+    let files = [&*tracked.path].into_iter();
+    let around = Series::around(context, &tracked.top(), files, |_| Some(Intent::Discovered));
+    let entries = around
+        .into_iter()
+        .flatten()
+        .flat_map(|(_, series)| series.entries);
+    Some(entries.map(|entry| entry.place.location()).collect())
+}
+
+/// Whether `file` is below a directory that has a version around `location`. Most imports lead elsewhere, which saves
+/// reading the series for each of its versions.
+fn may_be_in_other_version(file: &Path, location: &Path) -> bool {
+    let versions = location
+        .ancestors()
+        .filter(|path| is_named_like_version(path));
+    let mut directories = versions.filter_map(Path::parent);
+    directories.any(|directory| file.starts_with(directory))
 }
 
 fn loaded<'h>(saved: &SavedVersion<'_>, history: &'h History) -> Option<&'h LoadedVersion> {

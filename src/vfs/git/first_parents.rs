@@ -1,8 +1,9 @@
 //! Tells which first-parent commits changed a schema, for all subjects and languages.
 //!
 //! Each `git log -- PATH` visits every commit and its root tree, and a search needs another log for each former name of a
-//! file, each subject and each branch. So git only lists the commits, once. The first question about a directory compares
-//! its versions, which the changes of its parent name. All later questions only look up the result.
+//! file, each subject and each branch. So git only lists the commits, once. The root trees then show which commits changed
+//! `proto/`, the trees of `proto/` show which changed `proto/shop/`, and so on. Each directory is compared once, for all
+//! later searches.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,11 +16,11 @@ use super::objects::{EntryKind, RawEntry, TreeEntry, differing_entries};
 use super::processes::MAX_OUTPUT;
 use super::refs::{FULL_ID_LENGTH, is_commit_id};
 use super::repository::Repository;
-use super::segments::{Change, DirectoryLog, FirstParents, Segment};
+use super::segments::{DirectoryLog, EntryChange, FirstParents, Segment};
 use crate::model::{InputError, OldNew, Result};
 use crate::parallel::lock;
 
-/// The memory that one [`Change`] takes, roughly.
+/// The memory that one [`EntryChange`] takes, roughly.
 const CHANGE_BYTES: u64 = 200;
 
 /// A stretch of first-parent history.
@@ -58,19 +59,19 @@ impl<'a> CommitRange<'a> {
 }
 
 /// Some of the schemas that are directly in a directory.
-pub(super) struct Wanted<'a> {
+pub(super) struct WantedSchemas<'a> {
     /// Empty for the root.
     pub(super) directory: &'a str,
-    pub(super) name: Name<'a>,
+    pub(super) name: NamePattern<'a>,
 }
 
-pub(super) enum Name<'a> {
+pub(super) enum NamePattern<'a> {
     Exactly(&'a str),
     EndingWith(&'a str),
 }
 
-impl Name<'_> {
-    fn select<'l>(&self, log: &'l DirectoryLog) -> Vec<(&'l String, &'l Vec<Change>)> {
+impl NamePattern<'_> {
+    fn select<'l>(&self, log: &'l DirectoryLog) -> Vec<(&'l String, &'l Vec<EntryChange>)> {
         match *self {
             Self::Exactly(name) => Vec::from_iter(log.get_key_value(name)),
             Self::EndingWith(suffix) => log
@@ -82,14 +83,14 @@ impl Name<'_> {
 }
 
 /// A commit that changed a directory, and the directory's trees.
-type Step = (usize, OldNew<Option<Arc<str>>>);
+type TreeChange = (usize, OldNew<Option<Arc<str>>>);
 
 impl Repository {
     /// Lists the first-parent commits that changed the `wanted` schemas, newest first.
     pub(super) fn log_of_schemas(
         &self,
         range: CommitRange<'_>,
-        wanted: &[Wanted<'_>],
+        wanted: &[WantedSchemas<'_>],
     ) -> Result<Vec<LoggedCommit>> {
         let mut log = Vec::new();
         self.visit_segments(range, |segment, start| {
@@ -103,11 +104,11 @@ impl Repository {
     pub(super) fn changes_directory(
         &self,
         range: CommitRange<'_>,
-        wanted: &[Wanted<'_>],
+        wanted: &[WantedSchemas<'_>],
     ) -> Result<bool> {
         let mut is_found = false;
         self.visit_segments(range, |segment, _| {
-            for Wanted { directory, name } in wanted {
+            for WantedSchemas { directory, name } in wanted {
                 let named = name.select(segment.directory(self, directory)?);
                 let mut changes = named.into_iter().flat_map(|(_, changes)| changes);
                 is_found |= changes.any(|change| change.trees().is_some());
@@ -194,11 +195,11 @@ impl Segment {
         &mut self,
         repository: &Repository,
         start: usize,
-        wanted: &[Wanted<'_>],
+        wanted: &[WantedSchemas<'_>],
     ) -> Result<Vec<LoggedCommit>> {
         // Git lists the files of a commit in the order of their paths.
         let mut files: BTreeMap<usize, BTreeMap<String, ChangedFile>> = BTreeMap::new();
-        for Wanted { directory, name } in wanted {
+        for WantedSchemas { directory, name } in wanted {
             for (name, changes) in name.select(self.directory(repository, directory)?) {
                 let path = [directory, &**name].into_iter();
                 let path = path.filter(|part| !part.is_empty()).join("/");
@@ -223,12 +224,12 @@ impl Segment {
         Ok(commits.collect())
     }
 
-    /// Returns the log of the directory at `path`, which takes those of its ancestors.
+    /// Returns the log of the directory at `path`, after computing those of its ancestors.
     fn directory(&mut self, repository: &Repository, path: &str) -> Result<&DirectoryLog> {
         let below_root = path.match_indices('/').map(|(slash, _)| &path[..slash]);
         for ancestor in [""].into_iter().chain(below_root).chain([path]) {
             if !self.directories.contains_key(ancestor) {
-                let steps = self.steps(repository, ancestor)?;
+                let steps = self.tree_changes(repository, ancestor)?;
                 let log = self.compare_versions(repository, &steps);
                 self.directories.insert(ancestor.to_owned(), log);
             }
@@ -241,7 +242,7 @@ impl Segment {
     }
 
     /// Returns the commits that changed the directory at `path`. The log of its parent must be known.
-    fn steps(&self, repository: &Repository, path: &str) -> Result<Vec<Step>> {
+    fn tree_changes(&self, repository: &Repository, path: &str) -> Result<Vec<TreeChange>> {
         if !path.is_empty() {
             let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
             let changes = self
@@ -265,7 +266,7 @@ impl Segment {
     fn compare_versions(
         &mut self,
         repository: &Repository,
-        steps: &[Step],
+        steps: &[TreeChange],
     ) -> Result<DirectoryLog> {
         let mut log = DirectoryLog::default();
         let Some((_, newest)) = steps.first() else {
@@ -298,7 +299,7 @@ impl Segment {
                 if let Some(entry) = entries.new.or(entries.old).filter(is_kept) {
                     self.change_count += 1;
                     let changes = log.entry(entry.name().into_owned()).or_default();
-                    changes.push(Change {
+                    changes.push(EntryChange {
                         commit: *commit,
                         entries: entries.map(|entry| entry.map(TreeEntry::from)),
                     });

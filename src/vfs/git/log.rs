@@ -10,7 +10,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::changes::ChangedPath;
-use super::first_parents::{CommitRange, Name, Wanted};
+use super::first_parents::{CommitRange, NamePattern, WantedSchemas};
 use super::logged::{ChangedFile, LOG, LoggedCommit};
 use super::objects::{EntryKind, short_id};
 use super::repository::Repository;
@@ -91,12 +91,12 @@ impl Repository {
         }
     }
 
-    fn as_schema<'p>(&self, path: &'p str) -> Option<Wanted<'p>> {
+    fn as_schema<'p>(&self, path: &'p str) -> Option<WantedSchemas<'p>> {
         let is_normal = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
         let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
-        (is_normal && self.file_types.is_schema(path.as_ref())).then_some(Wanted {
+        (is_normal && self.file_types.is_schema(path.as_ref())).then_some(WantedSchemas {
             directory,
-            name: Name::Exactly(name),
+            name: NamePattern::Exactly(name),
         })
     }
 
@@ -148,9 +148,9 @@ impl Repository {
         directories: &[String],
         suffix: &str,
     ) -> Result<Vec<LoggedCommit>> {
-        let wanted = directories.iter().map(|directory| Wanted {
+        let wanted = directories.iter().map(|directory| WantedSchemas {
             directory,
-            name: Name::EndingWith(suffix),
+            name: NamePattern::EndingWith(suffix),
         });
         self.log_of_schemas(range, &wanted.collect_vec())
     }

@@ -13,11 +13,11 @@ use crate::model::{OldNew, Result};
 #[derive(Debug, Default)]
 pub(super) struct FirstParents {
     pub(super) segments: Vec<Segment>,
-    pub(super) places: HashMap<String, Place>,
+    pub(super) places: HashMap<String, CommitIndex>,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place {
+pub(super) struct CommitIndex {
     pub(super) segment: usize,
     pub(super) commit: usize,
 }
@@ -33,10 +33,10 @@ pub(super) struct Segment {
 }
 
 /// The changes to the schemas and subdirectories of a directory, by name and newest first.
-pub(super) type DirectoryLog = HashMap<String, Vec<Change>>;
+pub(super) type DirectoryLog = HashMap<String, Vec<EntryChange>>;
 
 #[derive(Debug)]
-pub(super) struct Change {
+pub(super) struct EntryChange {
     /// The index in the segment.
     pub(super) commit: usize,
     pub(super) entries: OldNew<Option<TreeEntry>>,
@@ -46,8 +46,9 @@ impl FirstParents {
     pub(super) fn add(&mut self, commits: Vec<LoggedCommit>) {
         let segment = self.segments.len();
         let places = commits.iter().enumerate();
-        self.places
-            .extend(places.map(|(commit, logged)| (logged.id.clone(), Place { segment, commit })));
+        self.places.extend(
+            places.map(|(commit, logged)| (logged.id.clone(), CommitIndex { segment, commit })),
+        );
         self.segments.push(Segment {
             commits,
             directories: HashMap::default(),
@@ -56,7 +57,7 @@ impl FirstParents {
     }
 }
 
-impl Change {
+impl EntryChange {
     /// Returns the trees, if the entry is a directory. A file that replaces a directory is another entry.
     pub(super) fn trees(&self) -> Option<OldNew<Option<Arc<str>>>> {
         let trees = self.ids_of(EntryKind::Directory);

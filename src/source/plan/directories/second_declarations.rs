@@ -5,7 +5,7 @@
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -271,6 +271,18 @@ impl NewFile<'_> {
     }
 }
 
+/// What a new file is to the earlier files with its title.
+#[derive(Default)]
+struct Predecessors {
+    /// Those that it may succeed as a whole.
+    succeeded: Declarers,
+    /// Those with which it can only share some types.
+    rest: Declarers,
+    /// Whether it repeats one of them, or is a release of one.
+    is_explained: bool,
+    is_release: bool,
+}
+
 /// Deciding which of them need a comparison.
 impl NewFile<'_> {
     fn to_compare(&self, others: Declarers) -> Result<Vec<Candidate>> {
@@ -282,29 +294,17 @@ impl NewFile<'_> {
         let (titled, mut others): (Vec<_>, Vec<_>) = others.into_iter().partition(has_title);
         let (copies, earlier): (Vec<_>, Vec<_>) = titled.into_iter().partition(is_copy);
 
-        let mut is_saved = copies
-            .iter()
-            .any(|old| is_named_like_copy(&new.path, &old.path));
-        let mut is_explained = false;
-        let mut succeeded = Vec::new();
-        // The names do not tell which of `order.avsc`, `order_v1.avsc` and `2024/order.avsc` is the latest.
-        let by_numbering = earlier.into_iter().into_group_map_by(|old| old.numbering());
-        for (_, mut group) in by_numbering
-            .into_iter()
-            .sorted_by_key(|(numbering, _)| *numbering)
-        {
-            // A stale copy further away does not explain the new file.
-            let nearest = group.iter().map(|old| self.nearness(old)).max();
-            others.extend(group.extract_if(.., |old| Some(self.nearness(old)) < nearest));
-            let is_release = self.is_release_of_any(&group)?;
-            is_saved |= is_release;
-            if is_release || group.iter().any(|old| self.repeats(old)) {
-                is_explained = true;
-                others.extend(group);
-            } else {
-                succeeded.extend(group);
-            }
-        }
+        let Predecessors {
+            mut succeeded,
+            rest,
+            is_explained,
+            is_release,
+        } = self.predecessors(earlier)?;
+        others.extend(rest);
+        let is_saved = is_release
+            || copies
+                .iter()
+                .any(|old| is_named_like_copy(&new.path, &old.path));
 
         // What is moved or copied had its breaks before, but not those with its new neighbors.
         let repeated = copies.iter().filter(|old| self.repeats(old)).collect_vec();
@@ -329,6 +329,29 @@ impl NewFile<'_> {
         Ok(distinct
             .map(|(old, evidence)| (Rc::clone(old), evidence))
             .collect())
+    }
+
+    /// Picks the nearest of the `earlier` files for each way of numbering, because the names do not tell which of
+    /// `order.avsc`, `order_v1.avsc` and `2024/order.avsc` is the latest.
+    fn predecessors(&self, earlier: Declarers) -> Result<Predecessors> {
+        let mut found = Predecessors::default();
+        let by_numbering = earlier.into_iter().into_group_map_by(|old| old.numbering());
+        for mut group in BTreeMap::from_iter(by_numbering).into_values() {
+            // A stale copy further away does not explain the new file.
+            let nearest = group.iter().map(|old| self.nearness(old)).max();
+            let distant = group.extract_if(.., |old| Some(self.nearness(old)) < nearest);
+            found.rest.extend(distant);
+
+            let is_release = self.is_release_of_any(&group)?;
+            found.is_release |= is_release;
+            if is_release || group.iter().any(|old| self.repeats(old)) {
+                found.is_explained = true;
+                found.rest.extend(group);
+            } else {
+                found.succeeded.extend(group);
+            }
+        }
+        Ok(found)
     }
 
     /// Returns the `others` with a type that neither moved here, nor equals one of its declarations.

@@ -17,9 +17,6 @@ use crate::lang::found::TypeAddress;
 use crate::model::{Result, extensions, with_slashes};
 use crate::vfs::{Archive, ArchivedText, CommitRange, LoggedCommit, ReadPurpose};
 
-/// The maximum number of directories per log.
-const MAX_DIRECTORIES: usize = 200;
-
 /// A package that has gained types, at the current point of a search back in time.
 #[derive(Clone, Default)]
 pub(super) struct SearchedPackage {
@@ -55,17 +52,17 @@ pub(super) fn former_places(
         .sorted()
         .dedup()
         .collect_vec();
-    let queries = directories.chunks(MAX_DIRECTORIES);
     let mut search = PackageSearch {
         // Reading whole directories must not use up the limits for the few types that it finds.
         archive: archive.restarted(),
         packages,
-        pending: queries
-            .map(|chunk| (commits.last.to_owned(), chunk.to_vec()))
-            .collect(),
-        directories: directories.into_iter().collect(),
+        pending: Vec::new(),
+        directories: directories.iter().cloned().collect(),
         found: Vec::new(),
     };
+    if !directories.is_empty() {
+        search.pending.push((commits.last.to_owned(), directories));
+    }
 
     while let Some((last, directories)) = search.pending.pop() {
         let range = CommitRange {
